@@ -15,7 +15,7 @@ import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.common.Worker;
 import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.agent.http.HttpListener;
-import io.ec2cluster.internal.agent.monitor.MaxAges;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.overview.OverviewPage;
 import io.ec2cluster.internal.commands.role.MemberGuard;
 import io.ec2cluster.internal.commands.role.RoleOperations;
@@ -322,7 +322,7 @@ public final class Agent {
   }
 
   private Health liveness() {
-    Duration bound = MaxAges.of(settings.agent()).alive();
+    Duration bound = SampleMaxAges.of(settings.agent()).alive();
     return roles.stream().anyMatch(role -> time.nanos() - role.lastProbe() > bound.toNanos())
         ? Health.no(
             "a probe of an engine began more than "

@@ -28,7 +28,7 @@ import io.ec2cluster.internal.agent.http.HealthChecks;
 import io.ec2cluster.internal.agent.http.TopologyFeed;
 import io.ec2cluster.internal.agent.monitor.DamageSampler;
 import io.ec2cluster.internal.agent.monitor.DiskSampler;
-import io.ec2cluster.internal.agent.monitor.MaxAges;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.RecordSampler;
 import io.ec2cluster.internal.agent.monitor.Samples;
@@ -94,7 +94,7 @@ final class RoleAgent {
     this.time = context.time();
     this.log = log;
     this.settings = context.settings();
-    MaxAges maxAges = MaxAges.of(settings.agent());
+    SampleMaxAges maxAges = SampleMaxAges.of(settings.agent());
     this.samples =
         new Samples(engine.id(), context.cluster(), context.cloud().metadata().instanceId());
     this.answers = new HealthChecks(samples, maxAges, time);
@@ -231,7 +231,7 @@ final class RoleAgent {
       loops.add(loop("logins", damage::round, damage::awaitNextRound));
     }
     if (settings.dns().replicaName().isPresent()) {
-      PoolWatch pool = new PoolWatch(engine, samples, MaxAges.of(settings.agent()), time, log);
+      PoolWatch pool = new PoolWatch(engine, samples, SampleMaxAges.of(settings.agent()), time, log);
       loops.add(loop("pool", pool::round, pool::awaitNextRound));
     }
     if (settings.agent().openToNetwork() || failover.isPresent()) {

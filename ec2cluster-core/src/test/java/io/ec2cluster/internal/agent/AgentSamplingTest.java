@@ -4,7 +4,7 @@ import static io.ec2cluster.internal.agent.TwoNodes.standing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.internal.agent.monitor.MaxAges;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.role.PoolLeaveOptions;
 import io.ec2cluster.role.Role;
@@ -32,7 +32,7 @@ class AgentSamplingTest {
         new MemberSampler(
             nodes.part(),
             nodes.samples(),
-            MaxAges.of(nodes.context().settings().agent()),
+            SampleMaxAges.of(nodes.context().settings().agent()),
             nodes.time);
     nodes.beginTerm();
     watch(1);

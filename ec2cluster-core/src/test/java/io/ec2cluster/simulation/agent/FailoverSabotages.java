@@ -347,7 +347,7 @@ final class FailoverSabotages {
                     .at("has managed to promote the server")
                     .afterMillis(500)),
         breaking("no candidate agrees before it has stopped streaming from the old primary")
-            .by("CandidateComparison.stopStreaming", call -> true)
+            .by("CandidatePoll.stopStreaming", call -> true)
             .shows(
                 LOSS,
                 SYNCHRONOUS,

@@ -78,7 +78,7 @@ public final class FailoverLoop {
   private final WriteLeaseFile writeLease;
   private final WriteLease writes;
   private final WatchdogSupervisor guard;
-  private final PrimaryServer primary;
+  private final PrimaryFailureDetector primary;
   private final RoleRecordClient record;
   private final TakeoverPromotion promotion;
   private final RecentHeartbeats seen;
@@ -148,7 +148,7 @@ public final class FailoverLoop {
             writeLease::reinstate,
             this::isPredecessor,
             log);
-    this.primary = new PrimaryServer(engine, samples, promotion, record::isResumed, ttl, log);
+    this.primary = new PrimaryFailureDetector(engine, samples, promotion, record::isResumed, ttl, log);
     this.awaited = new SynchronousReplicas(engine, samples, members, promotion, log);
     this.notes = new TakeoverRecorder(context);
     this.plannedStop = new StopNote(context);

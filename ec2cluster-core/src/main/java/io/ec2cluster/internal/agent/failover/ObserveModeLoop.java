@@ -4,13 +4,13 @@ import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
-import io.ec2cluster.internal.agent.monitor.MaxAges;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.os.text.Durations;
 import io.ec2cluster.internal.os.text.Nonces;
 import io.ec2cluster.internal.primary.RolePhase;
-import io.ec2cluster.internal.primary.candidates.FailoverCandidates;
+import io.ec2cluster.internal.primary.candidates.TakeoverEligibility;
 import io.ec2cluster.internal.primary.failover.Heartbeat;
 import io.ec2cluster.internal.primary.failover.ObserveModeProtocol;
 import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
@@ -28,7 +28,7 @@ public final class ObserveModeLoop {
 
   private final ManagedEngine engine;
   private final Samples samples;
-  private final MaxAges maxAges;
+  private final SampleMaxAges maxAges;
   private final Time time;
   private final AgentLog log;
   private final MemberSampler candidates;
@@ -43,7 +43,7 @@ public final class ObserveModeLoop {
   public ObserveModeLoop(
       ManagedEngine engine,
       Samples samples,
-      MaxAges maxAges,
+      SampleMaxAges maxAges,
       MemberSampler candidates,
       AgentLog log) {
     this.engine = engine;
@@ -141,7 +141,7 @@ public final class ObserveModeLoop {
 
   private Optional<String> first(OperationContext context, RoleRecord record) {
     try {
-      return FailoverCandidates.of(context, engine.engine().node(context), record).first();
+      return TakeoverEligibility.of(context, engine.engine().node(context), record).first();
     } catch (Ec2ClusterException notCompared) {
       return Optional.empty();
     }

@@ -77,7 +77,7 @@ final class PeerAgents implements Peers {
 
   private final TimeLimiter calls = new TimeLimiter();
   private final AbsentCandidates absent;
-  private final CandidateComparison comparison;
+  private final CandidatePoll comparison;
 
   /** The minimum position of the nodes last found fit; empty to keep that of the last heartbeat. */
   private Optional<Position> minimumPosition = Optional.empty();
@@ -108,10 +108,10 @@ final class PeerAgents implements Peers {
     this.time = engine.context().time();
     this.log = log;
     this.absent = new AbsentCandidates(engine.context(), samples, commits, this::isAnyRestarting);
-    this.comparison = new CandidateComparison(engine, samples.self(), threads, log);
+    this.comparison = new CandidatePoll(engine, samples.self(), threads, log);
   }
 
-  CandidateComparison comparison() {
+  CandidatePoll comparison() {
     return comparison;
   }
 

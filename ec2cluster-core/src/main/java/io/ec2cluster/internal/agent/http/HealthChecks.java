@@ -3,7 +3,7 @@ package io.ec2cluster.internal.agent.http;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.monitor.DiskSampler;
-import io.ec2cluster.internal.agent.monitor.MaxAges;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Reading;
 import io.ec2cluster.internal.os.text.Durations;
@@ -22,10 +22,10 @@ import java.util.OptionalLong;
  */
 public final class HealthChecks {
   private final Samples samples;
-  private final MaxAges maxAges;
+  private final SampleMaxAges maxAges;
   private final Time time;
 
-  public HealthChecks(Samples samples, MaxAges maxAges, Time time) {
+  public HealthChecks(Samples samples, SampleMaxAges maxAges, Time time) {
     this.samples = samples;
     this.maxAges = maxAges;
     this.time = time;

@@ -6,8 +6,8 @@ import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
-import io.ec2cluster.internal.primary.candidates.FailoverCandidates;
-import io.ec2cluster.internal.primary.candidates.FailoverCandidates.Roster;
+import io.ec2cluster.internal.primary.candidates.TakeoverEligibility;
+import io.ec2cluster.internal.primary.candidates.TakeoverEligibility.Roster;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
@@ -44,7 +44,7 @@ public final class MemberSampler {
   private final Supplier<EngineNode> remembered;
 
   private final Samples samples;
-  private final MaxAges maxAges;
+  private final SampleMaxAges maxAges;
   private final Duration pace;
   private final Time time;
   private Set<String> connected = Set.of();
@@ -57,7 +57,7 @@ public final class MemberSampler {
   private volatile Optional<Map<String, Member>> alive = Optional.empty();
   private volatile Optional<Map<String, Member>> inherited = Optional.empty();
 
-  public MemberSampler(ManagedEngine engine, Samples samples, MaxAges maxAges, Time time) {
+  public MemberSampler(ManagedEngine engine, Samples samples, SampleMaxAges maxAges, Time time) {
     ClusterSettings settings = engine.context().settings();
     this.engine = engine;
     this.remembered = Suppliers.memoizeWithExpiration(engine::node, 5, TimeUnit.MINUTES);
@@ -126,14 +126,14 @@ public final class MemberSampler {
       return;
     }
     EngineNode node = engine.engine().node(context);
-    List<FailoverCandidates.Row> rows =
-        FailoverCandidates.of(context, node, record.get(), roster).rows();
+    List<TakeoverEligibility.Row> rows =
+        TakeoverEligibility.of(context, node, record.get(), roster).rows();
     // When a primary dies, its replicas become unfit for readers, and leave the pool. Those that
     // were fit until then are needed now.
     if (node.probe().running() == Probe.Running.YES) {
       asked = Optional.of(roster);
       askedAt = now;
-      alive = Optional.of(members(rows, FailoverCandidates.Row::alive));
+      alive = Optional.of(members(rows, TakeoverEligibility.Row::alive));
       Set<String> before = fit.keySet();
       fit = members(rows, row -> row.whyNot().isEmpty());
       if (!before.containsAll(fit.keySet())) {
@@ -153,12 +153,12 @@ public final class MemberSampler {
   }
 
   private static Map<String, Member> members(
-      List<FailoverCandidates.Row> rows, Predicate<FailoverCandidates.Row> chosen) {
+      List<TakeoverEligibility.Row> rows, Predicate<TakeoverEligibility.Row> chosen) {
     return rows.stream()
         .filter(chosen)
         .collect(
             ImmutableMap.toImmutableMap(
-                FailoverCandidates.Row::node, FailoverCandidates.Row::member));
+                TakeoverEligibility.Row::node, TakeoverEligibility.Row::member));
   }
 
   /**

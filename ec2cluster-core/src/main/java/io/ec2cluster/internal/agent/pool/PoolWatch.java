@@ -5,7 +5,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
-import io.ec2cluster.internal.agent.monitor.MaxAges;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.PrimaryTerm;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.primary.steps.LastReplicas;
@@ -35,13 +35,13 @@ public final class PoolWatch {
   private final ManagedEngine engine;
   private final Supplier<EngineNode> node;
   private final Samples samples;
-  private final MaxAges maxAges;
+  private final SampleMaxAges maxAges;
   private final Time time;
   private final AgentLog log;
   private final AbsentMembers absences = new AbsentMembers();
 
   public PoolWatch(
-      ManagedEngine engine, Samples samples, MaxAges maxAges, Time time, AgentLog log) {
+      ManagedEngine engine, Samples samples, SampleMaxAges maxAges, Time time, AgentLog log) {
     this.engine = engine;
     this.node = Suppliers.memoizeWithExpiration(engine::node, 5, TimeUnit.MINUTES);
     this.samples = samples;

@@ -13,7 +13,7 @@ import io.ec2cluster.internal.plan.hook.PhaseHooks;
 import io.ec2cluster.internal.plan.schedule.Schedule;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.Candidate;
-import io.ec2cluster.internal.primary.pool.PoolLeaveTime;
+import io.ec2cluster.internal.primary.pool.ReplicaDnsDrain;
 import io.ec2cluster.internal.primary.pool.ReaderPool;
 import io.ec2cluster.internal.primary.steps.LocalCandidate;
 import io.ec2cluster.internal.primary.steps.LocalEngine;
@@ -256,7 +256,7 @@ public final class NodeRestart {
                     "it stays in the pool, because no other healthy replica would be left");
                 return;
               }
-              Duration cached = new PoolLeaveTime(context).cached(context.names().replicaTtl());
+              Duration cached = new ReplicaDnsDrain(context).cached(context.names().replicaTtl());
               boolean unused =
                   await(
                       "readers to forget this node, whose DNS record they may have cached",

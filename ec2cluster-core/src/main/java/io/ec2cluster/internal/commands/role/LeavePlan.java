@@ -12,7 +12,7 @@ import io.ec2cluster.internal.os.text.Durations;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.ClusterDissolution;
 import io.ec2cluster.internal.primary.election.Leader;
-import io.ec2cluster.internal.primary.pool.PoolLeaveTime;
+import io.ec2cluster.internal.primary.pool.ReplicaDnsDrain;
 import io.ec2cluster.internal.primary.pool.ReaderPool;
 import io.ec2cluster.internal.primary.steps.EnginePresence;
 import io.ec2cluster.internal.primary.steps.ManualPoolExclusion;
@@ -202,8 +202,8 @@ final class LeavePlan {
     Duration cached =
         view.of(self)
             .map(RecordSet::ttl)
-            .map(new PoolLeaveTime(context)::afterRemoval)
-            .orElseGet(() -> new PoolLeaveTime(context).cached(context.names().replicaTtl()));
+            .map(new ReplicaDnsDrain(context)::afterRemoval)
+            .orElseGet(() -> new ReplicaDnsDrain(context).cached(context.names().replicaTtl()));
     plan.step(readersGone(Comparators.min(cached, options.deadline().orElse(cached))));
   }
 
@@ -254,7 +254,7 @@ final class LeavePlan {
   private List<Step> drain(boolean wasPrimary) {
     Duration spreading =
         wasPrimary
-            ? new PoolLeaveTime(context).afterRemoval(context.names().primaryTtl())
+            ? new ReplicaDnsDrain(context).afterRemoval(context.names().primaryTtl())
             : Duration.ZERO;
     return node.managedPooler()
         .map(

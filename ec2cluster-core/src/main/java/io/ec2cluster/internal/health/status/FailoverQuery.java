@@ -7,7 +7,7 @@ import io.ec2cluster.internal.os.text.RefusedLogin;
 import io.ec2cluster.internal.os.text.Sizes;
 import io.ec2cluster.internal.os.text.TextTable;
 import io.ec2cluster.internal.primary.RolePhase;
-import io.ec2cluster.internal.primary.candidates.FailoverCandidates;
+import io.ec2cluster.internal.primary.candidates.TakeoverEligibility;
 import io.ec2cluster.internal.primary.failover.AgentClient;
 import io.ec2cluster.internal.primary.failover.Heartbeat;
 import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
@@ -141,7 +141,7 @@ public final class FailoverQuery {
   }
 
   private FailoverReport askMembers(Heartbeat heartbeat, RoleRecord record) {
-    FailoverCandidates candidates = FailoverCandidates.of(context, node.get(), record);
+    TakeoverEligibility candidates = TakeoverEligibility.of(context, node.get(), record);
     List<FailoverReport.Member> members =
         candidates.rows().stream().map(row -> member(row, heartbeat)).toList();
     List<String> ready =
@@ -181,8 +181,8 @@ public final class FailoverQuery {
             Stream.concat(
                     Stream.of(Members.of(record.owner())),
                     candidates.rows().stream()
-                        .filter(FailoverCandidates.Row::alive)
-                        .map(FailoverCandidates.Row::member))
+                        .filter(TakeoverEligibility.Row::alive)
+                        .map(TakeoverEligibility.Row::member))
                 .distinct()
                 .toList());
     return reportOf(
@@ -204,7 +204,7 @@ public final class FailoverQuery {
   }
 
   /** A candidate's agent can agree even if its own server could not take over. */
-  private boolean canBeSeconded(String next, FailoverCandidates candidates, Heartbeat heartbeat) {
+  private boolean canBeSeconded(String next, TakeoverEligibility candidates, Heartbeat heartbeat) {
     return candidates.rows().stream()
         .filter(row -> !row.node().equals(next) && heartbeat.candidates().contains(row.node()))
         .anyMatch(row -> absence(row.member()).isEmpty());
@@ -219,12 +219,12 @@ public final class FailoverQuery {
   }
 
   /** What the next primary lacks now. */
-  private static String lag(FailoverCandidates candidates, String next) {
+  private static String lag(TakeoverEligibility candidates, String next) {
     OptionalLong lag =
         candidates.rows().stream()
             .filter(row -> row.node().equals(next))
             .findFirst()
-            .map(FailoverCandidates.Row::lag)
+            .map(TakeoverEligibility.Row::lag)
             .orElse(OptionalLong.empty());
     return lag.isPresent() ? Sizes.text(lag.getAsLong()) : "what it has not received";
   }
@@ -236,7 +236,7 @@ public final class FailoverQuery {
         : "until " + end.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  private FailoverReport.Member member(FailoverCandidates.Row row, Heartbeat heartbeat) {
+  private FailoverReport.Member member(TakeoverEligibility.Row row, Heartbeat heartbeat) {
     Optional<String> why =
         row.whyNot()
             .or(() -> isAutomatic() ? objection(row.member()) : Optional.empty())

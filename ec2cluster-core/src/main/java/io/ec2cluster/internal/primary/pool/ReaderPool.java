@@ -157,7 +157,7 @@ public final class ReaderPool {
   /** Takes this node out of the pool. */
   public PoolDeparture.Kind leave(View view, boolean allowEmpty) throws InterruptedException {
     FitMemberFinder others = others(view);
-    PoolLeaveTime departure = new PoolLeaveTime(context);
+    ReplicaDnsDrain departure = new ReplicaDnsDrain(context);
     if (view.of(self).isPresent()) {
       departure.record();
     }

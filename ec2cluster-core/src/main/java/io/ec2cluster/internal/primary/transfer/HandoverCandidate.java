@@ -7,7 +7,7 @@ import io.ec2cluster.internal.os.host.OtherNode;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.primary.candidates.CandidateRow;
 import io.ec2cluster.internal.primary.candidates.CandidateTable;
-import io.ec2cluster.internal.primary.candidates.FailoverCandidates;
+import io.ec2cluster.internal.primary.candidates.TakeoverEligibility;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.failover.AgentClient;
 import io.ec2cluster.internal.primary.steps.LocalEngine;
@@ -164,12 +164,12 @@ final class HandoverCandidate {
     if (present && isReady(member.get())) {
       return best;
     }
-    return FailoverCandidates.of(context, node, record).rows().stream()
+    return TakeoverEligibility.of(context, node, record).rows().stream()
         .filter(row -> row.whyNot().isEmpty() && !row.node().equals(best))
         .filter(row -> table.problem(row.node()).isEmpty())
         .sorted(Comparator.comparingLong(row -> row.lag().orElse(Long.MAX_VALUE)))
         .filter(row -> present ? isReady(row.member()) : hasAgent(row.member()))
-        .map(FailoverCandidates.Row::node)
+        .map(TakeoverEligibility.Row::node)
         .findFirst()
         .orElse(best);
   }

@@ -21,7 +21,7 @@ import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
-import io.ec2cluster.internal.agent.monitor.MaxAges;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
@@ -159,7 +159,7 @@ final class NodeInMemory {
                     backEnd,
                     inputs));
     sampler = new ServerSampler(engine, samples, time, log);
-    members = new MemberSampler(engine, samples, MaxAges.of(AgentSettings.defaults()), time);
+    members = new MemberSampler(engine, samples, SampleMaxAges.of(AgentSettings.defaults()), time);
     writeLease = WriteLeaseFile.of(engine.context());
     promotion =
         new TakeoverPromotion(engine, this::promote, () -> hasSuccessor, clock, writeLease, log);

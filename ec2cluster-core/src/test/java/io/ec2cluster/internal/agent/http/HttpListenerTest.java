@@ -7,7 +7,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.internal.agent.common.Health;
-import io.ec2cluster.internal.agent.monitor.MaxAges;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.MadeUpRecords;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
@@ -67,8 +67,8 @@ class HttpListenerTest {
               Map.of("promise", nonces -> nonces.contains("known")),
               call -> Optional.ofNullable(CALLS.get(call))));
 
-  private static final MaxAges BOUNDS =
-      new MaxAges(Duration.ofSeconds(15), Duration.ofMinutes(5), Duration.ofMinutes(2));
+  private static final SampleMaxAges BOUNDS =
+      new SampleMaxAges(Duration.ofSeconds(15), Duration.ofMinutes(5), Duration.ofMinutes(2));
 
   private final FakeTime time = new FakeTime();
   private final InetSocketAddress address =

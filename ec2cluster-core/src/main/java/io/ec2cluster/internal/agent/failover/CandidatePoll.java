@@ -46,7 +46,7 @@ import java.util.concurrent.TimeoutException;
  * Compares this node with the other candidates, and keeps the findings that its promotion needs.
  * One thread compares; any may read.
  */
-final class CandidateComparison {
+final class CandidatePoll {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final Duration LAST_CHANGES = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(10);
@@ -77,7 +77,7 @@ final class CandidateComparison {
   private volatile Optional<PoolMembers> pool = Optional.empty();
   private volatile Optional<Position> position = Optional.empty();
 
-  CandidateComparison(ManagedEngine engine, String self, ExecutorService threads, AgentLog log) {
+  CandidatePoll(ManagedEngine engine, String self, ExecutorService threads, AgentLog log) {
     this.engine = engine;
     this.self = self;
     this.threads = threads;

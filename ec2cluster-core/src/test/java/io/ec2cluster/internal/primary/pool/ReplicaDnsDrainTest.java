@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PoolLeaveTimeTest {
+class ReplicaDnsDrainTest {
   @ParameterizedTest
   @CsvSource({"aws, 63", "local, 3"})
   void theTtlBeginsWhenTheChangeHasSpread(String backEnd, long seconds, @TempDir Path state)
@@ -24,8 +24,8 @@ class PoolLeaveTimeTest {
             Cloud.class,
             (self, method, arguments) ->
                 method.getName().equals("id") ? backEnd : method.invoke(fake, arguments));
-    PoolLeaveTime left =
-        new PoolLeaveTime(
+    ReplicaDnsDrain left =
+        new ReplicaDnsDrain(
             FakeOperationContext.builder().cloud(cloud).time(time).stateDirectory(state).build());
 
     left.record();

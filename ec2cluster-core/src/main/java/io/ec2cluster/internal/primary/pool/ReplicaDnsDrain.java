@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
-/** Remembers when this node left the replica pool: readers come until DNS has forgotten it. */
-public final class PoolLeaveTime {
+/** Waits for DNS after this node has left the replica pool: readers come until it is forgotten. */
+public final class ReplicaDnsDrain {
   /**
    * What Route 53 usually needs at most. A departing instance cannot wait for any length of time.
    */
@@ -19,7 +19,7 @@ public final class PoolLeaveTime {
   private final OperationContext context;
   private final StateFile file;
 
-  public PoolLeaveTime(OperationContext context) {
+  public ReplicaDnsDrain(OperationContext context) {
     this.context = context;
     this.file = NodeFile.LEFT_POOL.of(context);
   }
@@ -36,7 +36,7 @@ public final class PoolLeaveTime {
    */
   public Duration cached(Duration ttl) {
     return file.find()
-        .flatMap(PoolLeaveTime::parsed)
+        .flatMap(ReplicaDnsDrain::parsed)
         .map(left -> rest(left, afterRemoval(ttl)))
         .orElse(Duration.ZERO);
   }

@@ -32,12 +32,12 @@ import java.util.TreeSet;
  * @param rows every member of the pool but the primary
  * @param first who would go first: the one with most data; empty if nobody could
  */
-public record FailoverCandidates(List<Row> rows, Optional<String> first) {
+public record TakeoverEligibility(List<Row> rows, Optional<String> first) {
   private static final Set<Rank> NEVER =
       Set.of(Rank.UNREACHABLE, Rank.FOREIGN, Rank.PRIMARY, Rank.UNFIT, Rank.NO_PROMOTE);
 
   /** Copies the rows. */
-  public FailoverCandidates {
+  public TakeoverEligibility {
     rows = List.copyOf(rows);
   }
 
@@ -67,13 +67,13 @@ public record FailoverCandidates(List<Row> rows, Optional<String> first) {
   }
 
   /** Asks every member, and the zone for who they are. */
-  public static FailoverCandidates of(
+  public static TakeoverEligibility of(
       OperationContext context, EngineNode node, RoleRecord record) {
     return of(context, node, record, Roster.read(context, node));
   }
 
   /** Asks every member of a roster. */
-  public static FailoverCandidates of(
+  public static TakeoverEligibility of(
       OperationContext context, EngineNode node, RoleRecord record, Roster roster) {
     PoolMembers pool = roster.pool();
     // First, or what is written while a silent member is waited for would count as lag.
@@ -97,7 +97,7 @@ public record FailoverCandidates(List<Row> rows, Optional<String> first) {
             .map(engine -> bySlots(byData, lackedSlots(context, engine, record, byData)))
             .orElse(byData);
     List<String> fit = rows.stream().filter(row -> row.whyNot().isEmpty()).map(Row::node).toList();
-    return new FailoverCandidates(
+    return new TakeoverEligibility(
         rows, table.mostAdvanced().filter(fit::contains).or(() -> fit.stream().findFirst()));
   }
 

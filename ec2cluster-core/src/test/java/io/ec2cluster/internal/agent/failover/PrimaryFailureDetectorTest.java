@@ -18,17 +18,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a primary's server counts as failed, and when as proven stopped. */
-class PrimaryServerTest {
+class PrimaryFailureDetectorTest {
   private final NodeInMemory node;
-  private final PrimaryServer primary;
+  private final PrimaryFailureDetector primary;
 
-  PrimaryServerTest(@TempDir Path folder) throws IOException {
+  PrimaryFailureDetectorTest(@TempDir Path folder) throws IOException {
     node = new NodeInMemory(folder);
     node.initAsPrimary();
     node.pass(60);
     node.beginTerm();
     primary =
-        new PrimaryServer(
+        new PrimaryFailureDetector(
             node.engine, node.samples, node.promotion, any -> false, NodeInMemory.AFTER, node.log);
   }
 

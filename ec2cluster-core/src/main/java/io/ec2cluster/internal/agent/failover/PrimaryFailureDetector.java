@@ -20,8 +20,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** This node's server as the protocol sees it: judged by samples, without waiting for it. */
-final class PrimaryServer implements PrimaryEngine {
+/** Tells the protocol whether this node's server has failed, by samples and without waiting for it. */
+final class PrimaryFailureDetector implements PrimaryEngine {
   /**
    * How long a crash is tolerated. The init system may restart a server that has crashed, which
    * loses less than a takeover.
@@ -54,7 +54,7 @@ final class PrimaryServer implements PrimaryEngine {
   private final AgentLog log;
   private volatile long publishedEpoch;
 
-  PrimaryServer(
+  PrimaryFailureDetector(
       ManagedEngine engine,
       Samples samples,
       TakeoverPromotion promotion,

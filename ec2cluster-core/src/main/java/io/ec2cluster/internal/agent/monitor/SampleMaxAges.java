@@ -11,14 +11,14 @@ import java.time.Duration;
  * @param alive the longest time since the agent began its last probe, after which it is no longer
  *     live
  */
-public record MaxAges(Duration probe, Duration record, Duration alive) {
+public record SampleMaxAges(Duration probe, Duration record, Duration alive) {
   private static final int PROBES = 3;
   private static final Duration LEAST = Duration.ofSeconds(15);
   private static final Duration ALIVE = Duration.ofMinutes(2);
 
-  public static MaxAges of(AgentSettings settings) {
+  public static SampleMaxAges of(AgentSettings settings) {
     Duration probes = settings.every().multipliedBy(PROBES);
-    return new MaxAges(
+    return new SampleMaxAges(
         probes.compareTo(LEAST) < 0 ? LEAST : probes,
         settings.recordValid(),
         ALIVE.plus(settings.every()));
