@@ -39,7 +39,8 @@ final class PackageSlices implements SliceAssignment {
     if (WITH_SETTINGS.contains(packageName)) {
       return SliceIdentifier.of(
           packageName,
-          type.matches("(Postgres|Redis)Settings.*|HbaAndUserNameValidator|SlotsPruneOptions|Migrate.*Options")
+          type.matches(
+                  "(Postgres|Redis)Settings.*|HbaAndUserNameValidator|SlotsPruneOptions|Migrate.*Options")
               ? "settings"
               : "entrance");
     }

@@ -28,9 +28,9 @@ import io.ec2cluster.internal.agent.http.HealthChecks;
 import io.ec2cluster.internal.agent.http.TopologyFeed;
 import io.ec2cluster.internal.agent.monitor.DamageSampler;
 import io.ec2cluster.internal.agent.monitor.DiskSampler;
-import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.RecordSampler;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.monitor.SiblingSampler;
@@ -231,7 +231,8 @@ final class RoleAgent {
       loops.add(loop("logins", damage::round, damage::awaitNextRound));
     }
     if (settings.dns().replicaName().isPresent()) {
-      PoolWatch pool = new PoolWatch(engine, samples, SampleMaxAges.of(settings.agent()), time, log);
+      PoolWatch pool =
+          new PoolWatch(engine, samples, SampleMaxAges.of(settings.agent()), time, log);
       loops.add(loop("pool", pool::round, pool::awaitNextRound));
     }
     if (settings.agent().openToNetwork() || failover.isPresent()) {
