@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
-/** Waits for DNS after this node has left the replica pool: readers come until it is forgotten. */
+/** How long readers may still come after this node has left the replica pool, because of DNS. */
 public final class ReplicaDnsDrain {
   /**
    * What Route 53 usually needs at most. A departing instance cannot wait for any length of time.
