@@ -76,6 +76,14 @@ public interface EngineNode {
     return List.of();
   }
 
+  /**
+   * The last steps of a promotion. They run after the publication, from which on the replicas
+   * follow. A failure is only reported. None by default.
+   */
+  default List<Step> finishPromotion() {
+    return List.of();
+  }
+
   /** Prepares a stopped primary to become a replica of another primary. */
   List<Step> demote(Supplier<Assignment> assignment);
 
@@ -448,8 +456,12 @@ public interface EngineNode {
   List<Step> stop();
 
   /**
-   * Stops the primary as far as a handover needs: it can never accept a write again, and {@link
-   * #standing} gives its final position. The same as {@link #stop} by default.
+   * Stops the primary as far as a handover needs: it accepts no write until it is started or
+   * promoted, and {@link #standing} gives its final position. The same as {@link #stop} by default.
+   *
+   * <p>The server's process may stay, to keep its data in memory. It must then act as a stopped
+   * primary: {@link #probe} reports {@link Probe.Running#NO}, other members find it silent, and
+   * only {@link #stop} ends it. See also {@link RoleEngine#restartsInHandover}.
    */
   default List<Step> stopWrites() {
     return stop();
@@ -457,7 +469,7 @@ public interface EngineNode {
 
   /**
    * Finishes what {@link #stopWrites} has left for later, when clients no longer wait. Afterwards
-   * the engine is proven stopped. No steps by default.
+   * the engine can be started in either role. No steps by default.
    */
   default List<Step> finishStop() {
     return List.of();

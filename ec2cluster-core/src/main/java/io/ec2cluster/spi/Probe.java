@@ -25,7 +25,7 @@ public record Probe(
   public enum Running {
     /** It answers, even if only with a refusal. */
     YES,
-    /** It is proven stopped: no process, no answer. */
+    /** It is proven stopped: no process, or only what {@link EngineNode#stopWrites} has left. */
     NO,
     /** Neither is proven. */
     UNKNOWN

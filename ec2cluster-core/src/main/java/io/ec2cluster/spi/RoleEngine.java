@@ -70,6 +70,14 @@ public interface RoleEngine extends EngineModule {
    */
   default void check(ClusterSettings cluster, Record own, Consumer<Template> templates) {}
 
+  /**
+   * Whether a handover always gives the former primary a new process. If not, {@code restart --all}
+   * restarts it afterwards. True by default.
+   */
+  default boolean restartsInHandover() {
+    return true;
+  }
+
   /** True, because a node has one role at a time. */
   @Override
   default boolean worksOnNode() {

@@ -62,9 +62,11 @@ public final class RollingRestart {
   private static final String USUAL = "replicas first";
   private static final String NONE = "no restart";
   private static final String IN_PLACE = "primary in place";
+  private static final String AS_REPLICA = " as a replica";
 
   private final OperationContext context;
   private final String engine;
+  private final boolean restartsInHandover;
   private final boolean pendingOnly;
   private final Predicate<String> counts;
   private final WorkRequests requests;
@@ -84,7 +86,8 @@ public final class RollingRestart {
       OperationContext context, RoleEngine engine, RestartOptions options) {
     if (context.settings().failover() != FailoverPolicy.AUTOMATIC) {
       throw new UsageException(
-          "--all needs agents with 'failover: automatic'. Without them run 'ec2cluster restart' on each replica, then 'ec2cluster handover' on the primary");
+          "--all needs agents with 'failover: automatic'. Without them run 'ec2cluster restart' on each replica, then 'ec2cluster handover' on the primary"
+              + (engine.restartsInHandover() ? "" : ", and 'ec2cluster restart' there"));
     }
     return new RollingRestart(
         context,
@@ -128,6 +131,7 @@ public final class RollingRestart {
       Optional<RecordKey> progress) {
     this.context = context;
     this.engine = engine.id();
+    this.restartsInHandover = engine.restartsInHandover();
     this.pendingOnly = options.pending();
     this.requests = new WorkRequests(context, context.cloud().records(), options.acceptDataLoss());
     this.counts = counts;
@@ -259,6 +263,9 @@ public final class RollingRestart {
                     + " to a replica, and start the old primary as its replica")
             .check(step -> isDue(primary) ? Check.State.NEEDED : Check.State.DONE)
             .action(this::handOver));
+    if (!restartsInHandover) {
+      usual.step(restarting(primary, AS_REPLICA, () -> isDue(primary)));
+    }
     // Replicas go first here too with what they can take: a limit may be raised as well.
     Plan.Builder inPlace = Plan.builder();
     replicas.forEach(
@@ -343,7 +350,7 @@ public final class RollingRestart {
   private Step restarting(Member member, String how, BooleanSupplier due) {
     return Step.named("restart " + member.instanceId() + how)
         .description(
-            member.equals(primary)
+            member.equals(primary) && !how.equals(AS_REPLICA)
                 ? "Restart the primary with its clients paused; it stays the primary"
                 : "Let "
                     + member
@@ -395,7 +402,9 @@ public final class RollingRestart {
 
   private void handOver(StepContext step) throws InterruptedException {
     WorkRequests.require(ask(WorkRequest.Kind.HANDOVER, primary, step));
-    markDone(primary, step);
+    if (restartsInHandover) {
+      markDone(primary, step);
+    }
     RoleRecord now = NodeRestart.published(context);
     epoch = now.epoch();
     step.note(now.owner().instanceId() + " is the primary");

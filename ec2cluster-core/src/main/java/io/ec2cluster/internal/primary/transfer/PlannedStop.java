@@ -120,7 +120,8 @@ public final class PlannedStop {
    */
   public void bringBack(Assignment assignment, StepContext step) throws InterruptedException {
     if (note.isPresent()) {
-      NestedStepContext.run(node.stop(), step);
+      boolean stopped = node.probe().running() == Probe.Running.NO;
+      NestedStepContext.run(stopped ? node.finishStop() : node.stop(), step);
       start(assignment, step);
       end();
     }

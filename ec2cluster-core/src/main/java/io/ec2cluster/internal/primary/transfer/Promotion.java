@@ -366,6 +366,7 @@ public abstract sealed class Promotion permits PromotionByHeartbeats, PromotionW
     plan.step(
         new RepointReplicas(local, Suppliers.memoize(() -> PoolMembers.read(context, node)))
             .following(() -> assignment().primary(), () -> offeredBy().map(Member::instanceId)));
+    node.finishPromotion().forEach(step -> plan.step(optional(step)));
     steps.end(plan);
     return plan.build();
   }
