@@ -21,4 +21,16 @@ public interface ClientSessions {
    * @return whether the server is a replica that had no such client left, in a transaction or not
    */
   boolean disconnectOlderThan(Duration age) throws InterruptedException;
+
+  /**
+   * Whether the engine keeps all clients away from this former primary, until {@link #open} is
+   * called. It is a replica in every other respect, and gets no readers meanwhile. Asks no server.
+   * False by default.
+   */
+  default boolean isClosed() {
+    return false;
+  }
+
+  /** Lets clients in again. Called under the node's lock, once DNS has settled. */
+  default void open() {}
 }

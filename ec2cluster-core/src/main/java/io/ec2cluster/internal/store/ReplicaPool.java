@@ -65,6 +65,11 @@ public final class ReplicaPool {
     this.random = random;
   }
 
+  /** The same pool for members that join without a weight. */
+  public ReplicaPool weightless() {
+    return new ReplicaPool(store, name, ttl, 0, time, random);
+  }
+
   /** The pool's record sets as the store holds them, read in one request. */
   public List<RecordSet> members() {
     return store.pool();

@@ -62,6 +62,9 @@ public final class HealthChecks {
     if (status.unfit().isPresent()) {
       return Health.no(status.unfit().get());
     }
+    if (status.closed()) {
+      return Health.no("it was the primary, and admits no client until DNS has settled");
+    }
     OptionalLong lag = status.probe().lagBytes();
     if (mostLag.isPresent() && lag.isEmpty()) {
       return Health.no("how far it is behind is not known");

@@ -7,6 +7,7 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.primary.steps.LocalCandidate;
+import io.ec2cluster.internal.primary.steps.PoolEntry;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.steps.ServerStatus;
 import io.ec2cluster.internal.store.ClusterChange.Swap;
@@ -118,8 +119,7 @@ public final class ReaderPool {
         .description("Add " + target + " to " + name)
         .action(
             step -> {
-              records.join(self, target);
-              step.note("in the replica pool " + name);
+              step.note(PoolEntry.join(context, node, target));
             });
   }
 
@@ -203,7 +203,7 @@ public final class ReaderPool {
 
   /** Puts this node back into the pool. */
   public void rejoin() throws InterruptedException {
-    records.join(self, target());
+    String unused = PoolEntry.join(context, node, target());
   }
 
   /**

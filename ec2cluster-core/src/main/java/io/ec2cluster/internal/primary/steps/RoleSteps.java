@@ -298,11 +298,10 @@ public final class RoleSteps {
   private Step joining(DnsName name, Duration deadline) {
     return Step.named("join the replica pool")
         .description("Add " + candidate.target() + " to " + name)
-        .action(step -> join(pool(context), deadline, step));
+        .action(step -> join(deadline, step));
   }
 
-  private void join(ReplicaPool pool, Duration deadline, StepContext step)
-      throws InterruptedException {
+  private void join(Duration deadline, StepContext step) throws InterruptedException {
     if (new ManualPoolExclusion(context).isByHand()) {
       step.note(ManualPoolExclusion.staysOutOf(context.names().replica().orElseThrow()));
       return;
@@ -313,7 +312,7 @@ public final class RoleSteps {
     if (behind.isPresent()) {
       step.notDone("the agent adds this node to the pool later, because " + behind.get());
     } else {
-      pool.join(candidate.self().instanceId(), candidate.target());
+      step.progress(PoolEntry.join(context, node, candidate.target()));
     }
   }
 

@@ -16,8 +16,15 @@ import java.util.Optional;
  * @param probe the engine's answer
  * @param role the role it runs in; if it does not say so, the role that it was last prepared for
  * @param unfit for a replica, why readers should not be sent here
+ * @param closed whether it is a former primary that admits no client yet, however healthy it is
  */
-public record ServerStatus(Probe probe, Optional<Role> role, Optional<String> unfit) {
+public record ServerStatus(
+    Probe probe, Optional<Role> role, Optional<String> unfit, boolean closed) {
+  /** The status of a server that is not closed. */
+  public ServerStatus(Probe probe, Optional<Role> role, Optional<String> unfit) {
+    this(probe, role, unfit, false);
+  }
+
   /** Observes the engine now. Its own timeouts limit how long this takes. */
   public static ServerStatus at(OperationContext context, EngineNode node) {
     Probe probe = node.probe();
@@ -28,7 +35,8 @@ public record ServerStatus(Probe probe, Optional<Role> role, Optional<String> un
     return new ServerStatus(
         probe,
         role,
-        role.equals(Optional.of(Role.REPLICA)) ? unfit(context, node) : Optional.empty());
+        role.equals(Optional.of(Role.REPLICA)) ? unfit(context, node) : Optional.empty(),
+        StrandedClients.isClosed(node));
   }
 
   /** Whether the engine is running in this role. */

@@ -20,7 +20,8 @@ import java.util.Optional;
  * Disconnects the clients that a change of primary has left on a replica, so that they look the
  * primary name up again. For a while, every replica disconnects whoever tries to write. A former
  * primary also disconnects all others once, when the name can no longer lead to it: one of them may
- * write tomorrow. Not thread-safe.
+ * write tomorrow. An engine may instead keep it {@linkplain ClientSessions#isClosed closed} until
+ * then. Not thread-safe.
  */
 public final class StrandedClients {
   /** Java keeps an address so long, whatever its TTL (networkaddress.cache.ttl). */
@@ -47,6 +48,11 @@ public final class StrandedClients {
     return node.clientSessions().map(sessions -> new StrandedClients(context, sessions));
   }
 
+  /** Whether this node is a former primary that admits no client yet. */
+  public static boolean isClosed(EngineNode node) {
+    return node.clientSessions().filter(ClientSessions::isClosed).isPresent();
+  }
+
   /** Notes that the primary name may still lead to this node, which is about to be a replica. */
   void expect() {
     if (formerPrimary.exists()) {
@@ -63,7 +69,7 @@ public final class StrandedClients {
       context
           .progress()
           .note(
-              "DNS may lead writers to a former primary for %s. Its agent disconnects them; without one, run 'ec2cluster %s' here after that time"
+              "DNS may lead writers to a former primary for %s. Its agent keeps them away; without one, run 'ec2cluster %s' here after that time"
                   .formatted(
                       Durations.round(staleFor().plus(LEAST_AGE)),
                       context.names().replica().isPresent() ? "pool check" : "rejoin"));
@@ -72,17 +78,39 @@ public final class StrandedClients {
 
   /** Whether {@link #disconnect} may find somebody. Sends no request. */
   public boolean areExpected(RoleRecord record) {
-    if (!RolePhase.isPublished(record)
-        || record.isOwnedBy(context.cloud().metadata().instanceId())) {
-      return false;
-    }
-    return formerPrimary.exists()
-        || (record.epoch() > 1 && settledFor(record).compareTo(EXTRA_WATCH) < 0);
+    return isServedByAnother(record)
+        && !sessions.isClosed()
+        && (formerPrimary.exists()
+            || (record.epoch() > 1 && settledFor(record).compareTo(EXTRA_WATCH) < 0));
+  }
+
+  private boolean isServedByAnother(RoleRecord record) {
+    return RolePhase.isPublished(record)
+        && !record.isOwnedBy(context.cloud().metadata().instanceId());
+  }
+
+  /** Whether the server is closed, although the primary name can no longer lead to it. */
+  public boolean mayOpen(RoleRecord record) {
+    return sessions.isClosed() && isServedByAnother(record) && !settledFor(record).isNegative();
+  }
+
+  /** Nobody is left to disconnect then, because nobody could connect. */
+  void open() {
+    sessions.open();
+    formerPrimary.delete();
+  }
+
+  /** The step that opens the server if it {@linkplain #mayOpen may}. */
+  public Step opening(RoleRecord record) {
+    return Step.named("admit clients again")
+        .description("Open the former primary, to which DNS no longer leads writers")
+        .neededIf(() -> mayOpen(record))
+        .action(step -> open());
   }
 
   /** Whether this is a former primary that has yet to disconnect everybody, and may do so now. */
   public boolean areAllDue(RoleRecord record) {
-    return areAllDue(settledFor(record));
+    return mayOpen(record) || areAllDue(settledFor(record));
   }
 
   private boolean areAllDue(Duration settled) {
@@ -100,6 +128,9 @@ public final class StrandedClients {
 
   /** The same for a former primary that may have no agent; empty on other nodes. */
   public Optional<Step> step(RoleRecord record) {
+    if (mayOpen(record)) {
+      return Optional.of(opening(record));
+    }
     if (!formerPrimary.exists() || !areExpected(record)) {
       return Optional.empty();
     }
