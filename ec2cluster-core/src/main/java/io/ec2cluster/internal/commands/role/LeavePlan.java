@@ -245,8 +245,7 @@ final class LeavePlan {
 
   /** Makes the new primary release what it keeps for this node, a stopped former primary. */
   private void planForget(Plan.Builder plan, RoleSteps steps, Supplier<Assignment> replica) {
-    plan.steps(node.stop()).steps(drain(true));
-    plan.steps(node.forget(self, replica)).step(forgottenByRecord());
+    plan.steps(drain(true)).steps(node.forget(self, replica)).step(forgottenByRecord());
     steps.become(plan, Role.REPLICA);
     plan.step(noMember());
   }

@@ -382,7 +382,8 @@ public final class RoleOperations {
             local.node(),
             Machine.current(),
             options,
-            afterwards -> handover(local, HandoverOptions.plain(), afterwards).planToLeave())
+            afterwards -> handover(local, HandoverOptions.plain(),
+ (plan, steps, replica) -> afterwards.add(plan.steps(engine.restartsInHandover() ? List.of() : local.node().stop()), steps, replica)).planToLeave())
         .plan(view -> Membership.self(context, engine, () -> view).isPresent());
   }
 
