@@ -394,6 +394,16 @@ Resources:
       ToPort: 6379
       SourceSecurityGroupId: !GetAtt MemberSecurityGroup.GroupId
 
+  ToFormerPrimary:
+    Type: AWS::EC2::SecurityGroupIngress
+    Properties:
+      GroupId: !GetAtt MemberSecurityGroup.GroupId
+      Description: a former primary, while it is closed to clients
+      IpProtocol: tcp
+      FromPort: 7379
+      ToPort: 7379
+      SourceSecurityGroupId: !GetAtt MemberSecurityGroup.GroupId
+
   BetweenAgents:
     Type: AWS::EC2::SecurityGroupIngress
     Properties:

@@ -108,6 +108,18 @@ resource "aws_security_group" "nodes" {
     }
   }
 
+  dynamic "ingress" {
+    for_each = var.engine == "redis" ? [local.port + 1000] : []
+    content {
+      description = "a former primary, while it is closed to clients"
+      protocol    = "tcp"
+      from_port   = ingress.value
+      to_port     = ingress.value
+      self        = true
+      cidr_blocks = []
+    }
+  }
+
   ingress {
     description     = "agents"
     protocol        = "tcp"

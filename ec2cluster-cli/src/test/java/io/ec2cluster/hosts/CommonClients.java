@@ -76,9 +76,18 @@ abstract class CommonClients {
     Instant learnt = awaitAnswer(cluster.awaitSuccessorOf(first));
     awaitSteadyWrites();
     System.out.println("first writes after a handover's new address: " + delays(over, learnt));
-    assertThat(writers.values().stream().flatMap(one -> one.failuresAfter(over).stream()))
-        .as("the name has led some to the former primary")
-        .anyMatch(failure -> failure.contains("read-only") || failure.contains("READONLY"));
+    List<String> failures =
+        writers.values().stream().flatMap(one -> one.failuresAfter(over).stream()).toList();
+    if (engine == Engine.REDIS) {
+      assertThat(failures)
+          .as("the name has led some to the former primary, which is closed")
+          .isNotEmpty()
+          .noneMatch(failure -> failure.contains("READONLY") || failure.contains("NOREPLICAS"));
+    } else {
+      assertThat(failures)
+          .as("the name has led some to the former primary")
+          .anyMatch(failure -> failure.contains("read-only"));
+    }
   }
 
   @Test

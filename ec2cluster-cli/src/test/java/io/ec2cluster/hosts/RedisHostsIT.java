@@ -129,7 +129,10 @@ class RedisHostsIT {
     Await.until(() -> assertThat(redis(node, "DBSIZE")).isEqualTo(String.valueOf(keys)));
   }
 
+  /** A former primary listens at its side port for a while. */
   private static String redis(Host node, String request) {
-    return node.run("REDISCLI_AUTH=secret redis-cli -e " + request);
+    return node.run(
+        "port=6379; redis-cli PING >/dev/null 2>&1 || port=7379; REDISCLI_AUTH=secret redis-cli -e -p $port "
+            + request);
   }
 }

@@ -11,6 +11,7 @@ import io.ec2cluster.internal.os.host.LogTail;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
 import io.ec2cluster.redis.internal.connection.ServerException;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import io.ec2cluster.redis.internal.server.ProgramSearch;
 import io.ec2cluster.spi.Commands;
 import java.nio.file.Path;
@@ -96,7 +97,7 @@ final class RedisDemoServers implements DemoServers, DemoApplication {
   }
 
   private static ServerConnection open(DemoNode node) throws ServerException {
-    return ServerConnection.open(
+    return SidePort.connect(
         new Address(node.address(), node.port(), "default", Optional.empty(), Optional.empty()),
         QUERY_TIMEOUT);
   }

@@ -160,6 +160,11 @@ public final class RedisEngine implements RoleEngine {
   }
 
   @Override
+  public boolean restartsInHandover() {
+    return false;
+  }
+
+  @Override
   public EngineNode node(OperationContext context) {
     return new RedisNode(context, context.settings(RedisSettings.class), machine);
   }

@@ -1,5 +1,6 @@
 package io.ec2cluster.redis;
 
+import io.ec2cluster.redis.internal.server.ClientGate;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.DataSize;
@@ -136,7 +137,7 @@ final class RedisInspections {
 
   private static Inspection.Look port(Server server) {
     return ListeningPort.inspection(
-            "", "redis.port", () -> server.layout().port(), () -> server.processes().all())
+            "", "redis.port", () -> new ClientGate(server).port(), () -> server.processes().all())
         .look();
   }
 

@@ -26,6 +26,7 @@ import io.ec2cluster.redis.internal.server.ReplicaClients;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.SettingsInUse;
 import io.ec2cluster.redis.internal.server.SettingsValidator;
+import io.ec2cluster.redis.internal.server.WriteQuorum;
 import io.ec2cluster.redis.internal.steps.FollowPrimary;
 import io.ec2cluster.redis.internal.steps.KeepData;
 import io.ec2cluster.redis.internal.steps.Promotion;
@@ -170,6 +171,9 @@ final class RedisNode implements EngineNode {
 
   @Override
   public Optional<String> startsByInitAlone() {
+    if (server.get().demotion().isWritten()) {
+      return Optional.of("a handover has demoted the server");
+    }
     PersistenceFiles persistence = server.get().persistence();
     return server
         .get()
@@ -216,8 +220,19 @@ final class RedisNode implements EngineNode {
   }
 
   @Override
+  public List<Step> finishPromotion() {
+    return List.of(new WriteQuorum(server.get()).restoring());
+  }
+
+  @Override
+  public List<Step> replicateAsynchronously(Supplier<Set<String>> instanceIds) {
+    WriteQuorum quorum = new WriteQuorum(server.get());
+    return quorum.isSuspended() ? List.of(quorum.catchingUp()) : List.of();
+  }
+
+  @Override
   public List<Step> demote(Supplier<Assignment> assignment) {
-    // A handover is the primary's planned restart.
+    // A handover is planned work, so it tries the configuration.
     server.get().inUse().use(SettingsInUse.Source.TRIAL);
     return rejoin(assignment, Rejoining.inPlace());
   }
@@ -299,6 +314,11 @@ final class RedisNode implements EngineNode {
   @Override
   public List<Step> stop() {
     return new StopSteps(server.get()).steps();
+  }
+
+  @Override
+  public List<Step> stopWrites() {
+    return List.of(server.get().demotion().step());
   }
 
   @Override

@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import io.ec2cluster.redis.internal.server.ReplicaClients;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients reach the former primary after a handover, and no agent runs. */
+/** Clients reach a former primary that could not be closed, and no agent runs. */
 @Tag("ci")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -26,9 +30,13 @@ class FormerPrimaryClientsIT {
   private final Node primary = cluster.node(12);
 
   @BeforeAll
-  void handOver() {
+  void handOver() throws IOException {
     cluster.start(former, primary);
-    expect(cluster.handover(former, primary), 0);
+    try (ServerSocket other =
+        new ServerSocket(SidePort.of(cluster.port()), 1, InetAddress.getByName(former.address()))) {
+      assertThat(expect(cluster.handover(former, primary), 0).notes())
+          .anyMatch(note -> note.contains(other.getLocalPort() + " is in use"));
+    }
   }
 
   @AfterAll

@@ -249,6 +249,6 @@ class RedisRefusalIT {
 
     server.config().write(Map.of("port", "1"));
 
-    assertThat(server.config().holds(Map.of("port", "1"))).isTrue();
+    assertThat(server.config().holds(Map.of("port", "1"), Map.of())).isTrue();
   }
 }

@@ -26,6 +26,7 @@ import io.ec2cluster.redis.internal.backup.SnapshotBackups;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
 import io.ec2cluster.redis.internal.connection.ServerException;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.server.LayoutFinder;
 import io.ec2cluster.redis.internal.server.Server;
@@ -53,6 +54,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -80,6 +82,8 @@ public final class RedisTestCluster implements AutoCloseable {
   private final boolean linked;
   private final List<Node> nodes = new ArrayList<>();
   private final Map<String, CuttableLink> links = new HashMap<>();
+
+  private volatile Duration skipped = Duration.ZERO;
 
   /** One of its nodes. */
   public record Node(String id, String address, Path data, RedisSettings settings) {
@@ -357,18 +361,63 @@ public final class RedisTestCluster implements AutoCloseable {
 
   /** Waits for an offer, and lets something happen right after a step. */
   Report promoteDisturbed(Node node, String after, Runnable fault) {
+    try (Ec2Cluster facade = builder(node).listener(after(after, fault)).build()) {
+      return facade.run(RedisEngine.ID, "promote", PromoteOptions.awaiting(TIMEOUT), false);
+    }
+  }
+
+  /**
+   * Hands over to a candidate that may wait for it, and lets something happen right after a step.
+   */
+  Report handoverDisturbed(Node from, Node to, String after, Runnable fault) {
+    try (Ec2Cluster facade = builder(from).listener(after(after, fault)).build()) {
+      return facade.run(
+          RedisEngine.ID,
+          "handover",
+          new HandoverOptions(Optional.of(to.id()), TIMEOUT, true, false),
+          false);
+    }
+  }
+
+  /** Makes an offer that the candidate has accepted and never takes; a fault follows the offer. */
+  void offerInVain(Node from, Node to, Runnable fault) {
+    CompletableFuture<Report> candidate = new CompletableFuture<>();
+    Thread waiting =
+        new Thread(() -> candidate.complete(run(to, "promote", PromoteOptions.awaiting(TIMEOUT))));
+    waiting.start();
     ProgressListener listener =
         new ProgressListener() {
           @Override
           public void stepEnded(Report.StepReport step) {
-            if (step.name().equals(after)) {
+            if (step.name().equals("keep the way back open")) {
+              waiting.interrupt();
+              assertThat(candidate.join().outcome()).isEqualTo(Outcome.INTERRUPTED);
+            } else if (step.name().equals("offer the role")) {
               fault.run();
             }
           }
         };
-    try (Ec2Cluster facade = builder(node).listener(listener).build()) {
-      return facade.run(RedisEngine.ID, "promote", PromoteOptions.awaiting(TIMEOUT), false);
+    try (Ec2Cluster facade = builder(from).listener(listener).build()) {
+      Report report =
+          facade.run(
+              RedisEngine.ID,
+              "handover",
+              new HandoverOptions(Optional.of(to.id()), Duration.ofSeconds(4), true, false),
+              false);
+      assertThat(report.steps()).anyMatch(step -> step.name().equals("take the role back"));
+      assertThat(report.exitCode()).isNotZero();
     }
+  }
+
+  private static ProgressListener after(String name, Runnable fault) {
+    return new ProgressListener() {
+      @Override
+      public void stepEnded(Report.StepReport step) {
+        if (step.name().equals(name)) {
+          fault.run();
+        }
+      }
+    };
   }
 
   private Ec2Cluster facade(Node node) {
@@ -383,6 +432,23 @@ public final class RedisTestCluster implements AutoCloseable {
         .metadata(
             () ->
                 InstanceMetadata.of(Map.of("instance-id", node.id(), "local-ipv4", node.address())))
+        .time(
+            new Time() {
+              @Override
+              public Instant now() {
+                return Time.system().now().plus(skipped);
+              }
+
+              @Override
+              public long nanos() {
+                return Time.system().nanos();
+              }
+
+              @Override
+              public void sleep(Duration time) throws InterruptedException {
+                Time.system().sleep(time);
+              }
+            })
         .program(List.of("ec2cluster"));
   }
 
@@ -409,9 +475,10 @@ public final class RedisTestCluster implements AutoCloseable {
     }
   }
 
+  /** Connects as a member does, and so also to a former primary that is closed to clients. */
   ServerConnection open(Node node) {
     try {
-      return ServerConnection.open(address(node), Duration.ofSeconds(2));
+      return SidePort.connect(address(node), Duration.ofSeconds(2));
     } catch (ServerException failure) {
       throw new AssertionError(failure);
     }
@@ -420,6 +487,22 @@ public final class RedisTestCluster implements AutoCloseable {
   Address address(Node node) {
     return new Address(
         serverAddress(node), port, "default", Optional.of(Secret.of(PASSWORD)), Optional.empty());
+  }
+
+  /** Whether a client can connect to a node's server. */
+  boolean admitsClients(Node node) {
+    try (ServerConnection connection =
+        ServerConnection.open(address(node), Duration.ofSeconds(2))) {
+      return connection.ask("PING").equals("PONG");
+    } catch (ServerException failure) {
+      assertThat(failure.isConnectionRefused()).as(failure.text()).isTrue();
+      return false;
+    }
+  }
+
+  /** Lets the commands from now on act as if this much time had passed. */
+  void skip(Duration time) {
+    skipped = skipped.plus(time);
   }
 
   /** Asks a node's server. */
@@ -499,7 +582,7 @@ public final class RedisTestCluster implements AutoCloseable {
 
   /** The parts that work on a node's server, of which some files can be written. */
   public Server server(Node node, Predicate<Path> writable) {
-    return server(node, writable, FakeOperationContext.builder());
+    return server(node, writable, FakeOperationContext.builder().settings(clusterSettings(node)));
   }
 
   Server server(Node node, Predicate<Path> writable, FakeOperationContext.Builder builder) {
@@ -531,8 +614,7 @@ public final class RedisTestCluster implements AutoCloseable {
   }
 
   private String tryAsk(Node node, String... tokens) {
-    try (ServerConnection connection =
-        ServerConnection.open(address(node), Duration.ofSeconds(2))) {
+    try (ServerConnection connection = SidePort.connect(address(node), Duration.ofSeconds(2))) {
       return connection.ask(tokens);
     } catch (ServerException notNow) {
       return notNow.text();
@@ -601,6 +683,16 @@ public final class RedisTestCluster implements AutoCloseable {
   /** The zone file of the local back end. */
   String zone() {
     return OwnedFiles.read(folder.resolve("cloud/zone/example.com.zone"));
+  }
+
+  /** The addresses with which the replica name is answered. */
+  List<String> readerAddresses() {
+    return zone()
+        .lines()
+        .filter(
+            line -> line.startsWith("replica.maindb.example.com. ") && !line.endsWith("weight=0"))
+        .map(line -> line.replaceFirst(".* IN A (\\S+).*", "$1"))
+        .toList();
   }
 
   /** Where the primary's name points. */

@@ -88,6 +88,21 @@ class RedisMaintenanceIT {
   }
 
   @Test
+  void rollRestartsTheFormerPrimaryToo() throws IOException {
+    for (Node node : both) {
+      Path file = node.folder().resolve("config.yaml");
+      Files.writeString(file, Files.readString(file).replace("dns:", "dns:\n  replica-ttl: 1s"));
+    }
+    List<ProcessHandle> before =
+        both.stream().map(node -> nodes.server(node).orElseThrow()).toList();
+
+    nodes.run(first, "restart", "--all").expect(0);
+
+    assertThat(before).noneMatch(ProcessHandle::isAlive);
+    nodes.assertReplicates(second, List.of(first));
+  }
+
+  @Test
   void aRemovedSettingWaitsForARestartAndTheLastMemberStaysInThePool() throws IOException {
     set("maxclients: 77");
     nodes.run(second, "reload").expect(0);

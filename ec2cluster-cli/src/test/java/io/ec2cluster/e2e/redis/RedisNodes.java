@@ -11,9 +11,11 @@ import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import io.ec2cluster.testing.standin.PackagedServer;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -192,9 +194,17 @@ public final class RedisNodes implements LifecycleNodes<RedisNodes.Node> {
     return Tool.arguments(node.folder(), command);
   }
 
-  /** Asks a node's server. */
+  private RedisConnection connect(Node node) throws IOException {
+    try {
+      return new RedisConnection(node.address(), port, REPLY_TIMEOUT);
+    } catch (ConnectException refused) {
+      return new RedisConnection(node.address(), SidePort.of(port), REPLY_TIMEOUT);
+    }
+  }
+
+  /** Asks a node's server, also a former primary that is closed to clients. */
   public String ask(Node node, String... words) {
-    try (RedisConnection talk = new RedisConnection(node.address(), port, REPLY_TIMEOUT)) {
+    try (RedisConnection talk = connect(node)) {
       return talk.ask(words);
     } catch (IOException silent) {
       return "-" + silent;

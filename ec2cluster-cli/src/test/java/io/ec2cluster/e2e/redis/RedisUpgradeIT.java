@@ -95,6 +95,37 @@ class RedisUpgradeIT {
     }
   }
 
+  @Test
+  @Tag("full")
+  void roleIsHandedToTheEarlierVersionAndBack() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node first = nodes.snapshotting(nodes.node(11));
+      nodes.run(first, "init").expect(0);
+      Node second = earlier(nodes, nodes.node(12));
+      assertThat(nodes.ask(first, "SET", "kept", "yes")).isEqualTo("OK");
+
+      handOver(nodes, first, second);
+      // The earlier version does not look at the side port, and so has to wait until it is open.
+      Path file = first.folder().resolve("config.yaml");
+      Files.writeString(
+          file, Files.readString(file).replace("dns:", "dns:\n  settle: 0s\n  primary-ttl: 1s"));
+      Eventually.holds(
+          () ->
+              assertThat(nodes.run(first, "pool", "check").expect(0).toString())
+                  .doesNotContain("until DNS has settled"));
+      handOver(nodes, second, first);
+
+      assertThat(nodes.ask(first, "GET", "kept")).isEqualTo("yes");
+    }
+  }
+
+  private static void handOver(RedisNodes nodes, Node from, Node to) {
+    ToolRun waiting = nodes.start(to, "promote", "--await-offer", "2m");
+    nodes.run(from, "handover", "--to", to.id(), "--candidate-waits").expect(0);
+    waiting.await().expect(0);
+    nodes.assertReplicates(to, List.of(from));
+  }
+
   private static Node earlier(RedisNodes nodes, Node node) {
     nodes.launcher(node, EARLIER);
     nodes.run(node, "init").expect(0);

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +41,6 @@ class StrandedClientsIT {
     nodes.run(successor, "init").expect(0);
     nodes.stop(former);
     nodes.run(successor, "promote").expect(0);
-    nodes.run(former, "rejoin").expect(0);
   }
 
   @AfterEach
@@ -46,7 +49,21 @@ class StrandedClientsIT {
   }
 
   @Test
+  void agentOpensTheServerOnceDnsHasSettled() throws IOException {
+    nodes.run(former, "rejoin").expect(0);
+    edit("settle: 1h", "settle: 1s");
+    assertThatThrownBy(this::connect).isInstanceOf(ConnectException.class);
+
+    nodes.start(former, "agent").awaitOutput("this former primary admits clients again");
+
+    try (RedisConnection reader = connect()) {
+      assertThat(reader.ask("PING")).isEqualTo("PONG");
+    }
+  }
+
+  @Test
   void agentDisconnectsAWriterAtOnce() throws IOException {
+    rejoinOpen();
     try (RedisConnection writer = connect();
         RedisConnection reader = connect()) {
       nodes.start(former, "agent");
@@ -60,6 +77,7 @@ class StrandedClientsIT {
   @Test
   @Tag("full")
   void writeInAScriptCostsAReaderOneConnection() throws IOException, InterruptedException {
+    rejoinOpen();
     String[] script = {"EVAL", "return redis.call('INCR', 'n')", "0"};
     try (RedisConnection writer = connect()) {
       nodes.start(former, "agent");
@@ -79,6 +97,7 @@ class StrandedClientsIT {
   @Test
   @Tag("full")
   void clientThatHasNotWrittenYetIsDisconnectedOnceDnsHasSettled() throws IOException {
+    rejoinOpen();
     edit("settle: 1h", "settle: 1s");
     try (RedisConnection quiet = connect()) {
       nodes.start(former, "agent");
@@ -90,6 +109,15 @@ class StrandedClientsIT {
         RedisConnection reader = connect()) {
       awaitDisconnection(evenLater, "EVAL", "return redis.call('INCR', 'n')", "0");
       assertThat(reader.ask("PING")).isEqualTo("PONG");
+    }
+  }
+
+  /** The server cannot be closed while another program has its side port. */
+  private void rejoinOpen() throws IOException {
+    try (ServerSocket other =
+        new ServerSocket(SidePort.of(nodes.port()), 1, InetAddress.getByName(former.address()))) {
+      assertThat(nodes.run(former, "rejoin").expect(0).toString())
+          .contains(other.getLocalPort() + " is in use");
     }
   }
 

@@ -150,11 +150,13 @@ final class Host {
 
   private void serverUnit() {
     OptionalInt verdict = GUARD_FAILED;
-    for (int i = 0; i < STARTS && verdict.equals(GUARD_FAILED) && !server.runs(); i++) {
+    for (int i = 0; i < STARTS && verdict.equals(GUARD_FAILED) && !server.hasProcess(); i++) {
       verdict = start(BOOT_GUARD, Host::askGuard).await();
       // The server reads its settings only after the unit's other commands.
       Fiber.spend(diskDelay(1700));
-      if (verdict.equals(OptionalInt.of(0)) && serverJob.equals(Optional.of(Fiber.current()))) {
+      if (verdict.equals(OptionalInt.of(0))
+          && !server.hasProcess()
+          && serverJob.equals(Optional.of(Fiber.current()))) {
         server.start();
       }
     }
@@ -189,7 +191,7 @@ final class Host {
 
   /** As SIGKILL does. */
   void killServer() {
-    if (server.runs()) {
+    if (server.hasProcess()) {
       server.crash();
       if (cluster.setup.restarts()) {
         startServerJob();

@@ -251,6 +251,10 @@ abstract class ModelNode implements EngineNode {
   private void turnTo(Server primary) {
     server.madeFor = Optional.of(Role.REPLICA);
     server.upstream = Optional.of(primary);
+    server.demotedOnDisk = false;
+    if (server.isDemoted()) {
+      server.start();
+    }
     server.replicate();
   }
 
@@ -274,7 +278,7 @@ abstract class ModelNode implements EngineNode {
 
   @Override
   public List<Step> stop() {
-    return List.of(step("stop the server", () -> !server.runs(), step -> host.stopServer()));
+    return List.of(step("stop the server", () -> !server.hasProcess(), step -> host.stopServer()));
   }
 
   @Override

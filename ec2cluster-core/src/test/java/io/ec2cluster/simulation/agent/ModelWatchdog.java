@@ -38,7 +38,7 @@ final class ModelWatchdog {
       end();
       return;
     }
-    if (!host.isFrozen() && host.server.runs() && !leaseLasts()) {
+    if (!host.isFrozen() && host.server.hasProcess() && !leaseLasts()) {
       host.cluster.log(host, "the watchdog kills the server");
       host.killServer();
     }

@@ -18,10 +18,14 @@ final class Server {
   /** The replicas of which one must have a write before that is confirmed. */
   Set<String> awaited = Set.of();
 
+  /** Whether its settings would start it as a replica of nobody, because of a handover. */
+  boolean demotedOnDisk;
+
   private final Cluster cluster;
   private Optional<Role> role = Optional.empty();
   private Write data = Write.FIRST;
   private Write snapshot = Write.FIRST;
+  private boolean demoted;
   private boolean crashed;
   private boolean recovered;
   private boolean linked;
@@ -50,6 +54,15 @@ final class Server {
     return role.isPresent();
   }
 
+  /** Whether a handover has ended its writes, and has left its data in memory. It does not run. */
+  boolean isDemoted() {
+    return demoted;
+  }
+
+  boolean hasProcess() {
+    return runs() || demoted;
+  }
+
   boolean runsAs(Role wanted) {
     return role.isPresent() && role.get() == wanted;
   }
@@ -68,13 +81,17 @@ final class Server {
     return recovered;
   }
 
-  /** Differs after each start; 0 unless it runs. */
+  /** Differs after each start; 0 without a process. */
   int pid() {
-    return runs() ? starts : 0;
+    return hasProcess() ? starts : 0;
   }
 
   void start() {
-    if (!runs()) {
+    if (demoted) {
+      demoted = false;
+      linked = true;
+      become(madeFor.orElseThrow(), data.timeline());
+    } else if (!runs()) {
       starts++;
       recovered = crashed;
       crashed = false;
@@ -98,9 +115,21 @@ final class Server {
     }
   }
 
+  /** As a stop, but nothing is saved. */
+  void demote() {
+    if (runs()) {
+      cluster.guarantees.onEnding(this);
+      followers().forEach(Server::replicate);
+      role = Optional.empty();
+      demoted = true;
+      cluster.log(host, "the server is demoted at " + data);
+    }
+  }
+
   /** A primary first sends the rest to the replicas that are connected. */
   void stop() {
-    if (runs()) {
+    if (hasProcess()) {
+      demoted = false;
       cluster.guarantees.onEnding(this);
       followers().forEach(Server::replicate);
       save();
@@ -110,7 +139,8 @@ final class Server {
   }
 
   void crash() {
-    if (runs()) {
+    if (hasProcess()) {
+      demoted = false;
       cluster.log(host, "the server crashes at " + data);
       cluster.guarantees.onEnding(this);
       role = Optional.empty();
@@ -122,6 +152,7 @@ final class Server {
   /** As if its volume were replaced by an empty one. It must not run. */
   void loseData() {
     madeFor = Optional.empty();
+    demotedOnDisk = false;
     crashed = false;
     data = Write.FIRST;
     save();

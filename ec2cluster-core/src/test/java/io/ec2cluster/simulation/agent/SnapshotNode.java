@@ -51,9 +51,12 @@ class SnapshotNode extends ModelNode {
             "write a primary's settings",
             () -> {
               Integer unused = admitted.get();
-              return server.madeFor.equals(Optional.of(Role.PRIMARY));
+              return server.madeFor.equals(Optional.of(Role.PRIMARY)) && !server.demotedOnDisk;
             },
-            step -> server.madeFor = Optional.of(Role.PRIMARY));
+            step -> {
+              server.madeFor = Optional.of(Role.PRIMARY);
+              server.demotedOnDisk = false;
+            });
     return List.of(
         settings.withAction(
             step -> {
@@ -84,7 +87,24 @@ class SnapshotNode extends ModelNode {
 
   private void startUnless(Optional<String> refusal) throws InterruptedException {
     refuseIf(refusal);
-    startServer();
+    server.demotedOnDisk = false;
+    if (server.isDemoted()) {
+      server.start();
+    } else {
+      startServer();
+    }
+  }
+
+  @Override
+  public List<Step> stopWrites() {
+    return List.of(
+        step("write the demotion down", () -> !server.runs(), step -> server.demotedOnDisk = true),
+        step("demote the server", () -> !server.runs(), step -> server.demote()));
+  }
+
+  @Override
+  public Optional<String> startsByInitAlone() {
+    return Optional.of("a handover has demoted the server").filter(any -> server.demotedOnDisk);
   }
 
   private static void refuseIf(Optional<String> refusal) {

@@ -118,6 +118,15 @@ class HttpListenerTest {
   }
 
   @Test
+  void closedFormerPrimaryIsHealthyAndGetsNoReaders() {
+    listen(postgres);
+    see(Role.REPLICA, true);
+
+    assertThat(get("/replica")).contains(" 503 ", "admits no client");
+    assertThat(get("/health")).contains(" 200 ");
+  }
+
+  @Test
   void saysWhyAsJson() {
     listen(postgres);
     seeReplica();
@@ -446,7 +455,9 @@ class HttpListenerTest {
     see(Role.REPLICA);
   }
 
-  private void see(Role role) {
+  private void see(Role role) { see(role, false); }
+
+private void see(Role role, boolean closed) {
     Probe probe =
         new Probe(
             Running.YES,
@@ -458,7 +469,7 @@ class HttpListenerTest {
     postgres
         .samples()
         .recordServer(
-            new ServerStatus(probe, Optional.of(role), Optional.empty()),
+            new ServerStatus(probe, Optional.of(role), Optional.empty(), closed),
             NodeSnapshot.Server.unknown(time.nanos()),
             Duration.ofMillis(3));
   }

@@ -62,13 +62,17 @@ public final class ServerConnection implements AutoCloseable {
   }
 
   /** Connects. The time-out also bounds every answer. */
-  @SuppressWarnings("deprecation") // Its successor SslOptions takes key stores, no socket factory.
   public static ServerConnection open(Address address, Duration timeout) throws ServerException {
-    int millis = Math.toIntExact(timeout.toMillis());
+    return open(address, timeout, timeout);
+  }
+
+  @SuppressWarnings("deprecation") // Its successor SslOptions takes key stores, no socket factory.
+  static ServerConnection open(Address address, Duration connectTimeout, Duration timeout)
+      throws ServerException {
     DefaultJedisClientConfig.Builder config =
         DefaultJedisClientConfig.builder()
-            .connectionTimeoutMillis(millis)
-            .socketTimeoutMillis(millis)
+            .connectionTimeoutMillis(Math.toIntExact(connectTimeout.toMillis()))
+            .socketTimeoutMillis(Math.toIntExact(timeout.toMillis()))
             .clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
             // Without them Jedis would check the host name, which Redis itself does not.
             .sslParameters(new SSLParameters())

@@ -1,6 +1,9 @@
 package io.ec2cluster.redis.internal.connection;
 
+import com.google.common.base.Throwables;
 import io.ec2cluster.spi.Reply;
+import java.net.ConnectException;
+import java.util.stream.Stream;
 
 /** A server did not do what it was asked to do. */
 public final class ServerException extends Exception {
@@ -39,6 +42,13 @@ public final class ServerException extends Exception {
   /** Whether the same request would fail in the same way later. */
   public boolean isLasting() {
     return kind != Kind.SILENT && kind != Kind.BUSY;
+  }
+
+  /** Whether nothing listens at the address. The library reports that as suppressed. */
+  public boolean isConnectionRefused() {
+    return Throwables.getCausalChain(this).stream()
+        .flatMap(cause -> Stream.concat(Stream.of(cause), Stream.of(cause.getSuppressed())))
+        .anyMatch(ConnectException.class::isInstance);
   }
 
   /** The failure as a reply. An error of any kind comes from a live server, so it is a refusal. */

@@ -17,6 +17,12 @@ import java.util.Optional;
  * place. If a directive occurs more than once, the last one counts (redis.conf, INCLUDES).
  */
 public final class RedisConf {
+  /**
+   * Ends what this class reads of a file. The server also reads the lines after it, which hold a
+   * passing state and must not be taken for its settings.
+   */
+  public static final String OVERRIDES = "# For the time of a change of primary:";
+
   private static final int DEEPEST = 16;
 
   private final List<Directive> directives;
@@ -90,6 +96,9 @@ public final class RedisConf {
   public static List<Directive> lines(Path file, String text) {
     List<Directive> found = new ArrayList<>();
     for (String line : Splitter.on('\n').split(text)) {
+      if (line.equals(OVERRIDES)) {
+        break;
+      }
       List<String> tokens = line.strip().startsWith("#") ? List.of() : ConfTokenizer.split(line);
       if (!tokens.isEmpty()) {
         String name = Ascii.toLowerCase(tokens.get(0));

@@ -2,6 +2,7 @@ package io.ec2cluster.redis.internal.format;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.net.HostAndPort;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.role.Role;
 import java.util.ArrayList;
@@ -15,6 +16,9 @@ import java.util.OptionalLong;
 public record ServerInfo(Map<String, String> fields) {
   /** How many replicas a primary needs for writes. {@code INFO} itself lacks this field. */
   public static final String WRITE_QUORUM = "min-replicas-to-write";
+
+  /** The primary of a server that a handover has demoted. Nothing can listen at port 0. */
+  public static final HostAndPort NOBODY = HostAndPort.fromParts("127.0.0.1", 0);
 
   public ServerInfo {
     fields = ImmutableMap.copyOf(fields);
@@ -75,6 +79,11 @@ public record ServerInfo(Map<String, String> fields) {
 
   public Role role() {
     return get("role").equals("master") ? Role.PRIMARY : Role.REPLICA;
+  }
+
+  /** Whether the server is a replica of {@link #NOBODY}. */
+  public boolean followsNobody() {
+    return role() == Role.REPLICA && number("master_port") == NOBODY.getPort();
   }
 
   public boolean isLoading() {

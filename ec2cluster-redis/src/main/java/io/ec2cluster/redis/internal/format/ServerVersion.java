@@ -29,12 +29,15 @@ public record ServerVersion(String name, String text, int major, int minor) {
         minor == null ? 0 : minor);
   }
 
-  /** Refuses a version that lacks what the operations need ({@code CLIENT PAUSE … WRITE}). */
+  /**
+   * Refuses a version that lacks what the operations need ({@code CLIENT PAUSE … WRITE}, {@code
+   * CONFIG SET port}).
+   */
   public void require() {
     boolean old = major < OLDEST_MAJOR || (major == OLDEST_MAJOR && minor < OLDEST_MINOR);
-    if (old) {
+    if (old || text.equals("6.2.0")) {
       throw new EnvironmentException(
-          "the server is " + this + ": Redis 6.2 or newer, or Valkey, is needed");
+          "the server is " + this + ": Redis 6.2.1 or newer, or Valkey, is needed");
     }
   }
 

@@ -33,7 +33,7 @@ public final class ReplicationStatusReader {
 
   /** This node's own server. */
   public Standing own() {
-    if (!server.isRunning()) {
+    if (!server.isRunning() || server.demotion().finalPosition().isPresent()) {
       return stopped();
     }
     String who = "the server of " + server.layout().directory();

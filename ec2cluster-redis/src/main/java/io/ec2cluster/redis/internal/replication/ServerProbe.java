@@ -6,6 +6,7 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.ServerVersion;
+import io.ec2cluster.redis.internal.server.ClientGate;
 import io.ec2cluster.redis.internal.server.MissingData;
 import io.ec2cluster.redis.internal.server.MoveAside;
 import io.ec2cluster.redis.internal.server.SaveDetector;
@@ -42,6 +43,11 @@ public final class ServerProbe {
       return Probe.of(
           Running.UNKNOWN, "the server of " + server.layout().directory() + " loads its data");
     }
+    if (reply.answer().flatMap(server.demotion()::finalPosition).isPresent()) {
+      return Probe.of(
+          Running.NO,
+          "the server of " + server.layout().directory() + " is demoted for a handover");
+    }
     try {
       reply.answer().ifPresent(new MissingData(server)::remember);
     } catch (EnvironmentException unwritable) {
@@ -77,6 +83,7 @@ public final class ServerProbe {
             + ", link "
             + info.get("master_link_status")
             + (lag.isPresent() ? ", " + new DataSize(lag.getAsLong()).rounded() + " behind" : "")
+            + (new ClientGate(server).isClosed() ? ", closed to clients until DNS has settled" : "")
             + MoveAside.kept(server.persistence().directory())
                 .map(files -> ", keeps its old data in " + files)
                 .orElse("");

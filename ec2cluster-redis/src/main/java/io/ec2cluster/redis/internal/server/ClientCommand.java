@@ -24,7 +24,7 @@ public final class ClientCommand {
                 "-h",
                 server.serverSettings().ownHost(),
                 "-p",
-                String.valueOf(server.layout().port())));
+                String.valueOf(new ClientGate(server).port())));
     arguments.addAll(server.tls().ofClient());
     if (!server.settings().adminUser().equals("default")) {
       arguments.addAll(List.of("--user", server.settings().adminUser()));

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -59,7 +60,11 @@ public final class ConfigFiles {
 
   /** The text of our file. */
   static String content(Map<String, String> values) {
-    StringBuilder text = new StringBuilder(HEADER);
+    return HEADER + lines(values);
+  }
+
+  private static String lines(Map<String, String> values) {
+    StringBuilder text = new StringBuilder();
     values.forEach((name, value) -> text.append(line(name, value)).append('\n'));
     return text.toString();
   }
@@ -95,13 +100,33 @@ public final class ConfigFiles {
         .or(() -> LayoutFinder.directoryIn(RedisConf.of(owned, text)));
   }
 
-  private String text(Map<String, String> values) {
+  /** What the server reads after {@link RedisConf#OVERRIDES}. */
+  public Map<String, String> overrides() {
+    String text = OwnedFiles.read(owned);
+    int mark = text.indexOf(RedisConf.OVERRIDES);
+    Map<String, String> overrides = new TreeMap<>();
+    if (mark >= 0) {
+      RedisConf.lines(owned, text.substring(mark + RedisConf.OVERRIDES.length()))
+          .forEach(line -> overrides.put(line.name(), value(line)));
+    }
+    return overrides;
+  }
+
+  /** Replaces the overrides, and leaves the settings as they are. */
+  public void override(Map<String, String> overrides) {
+    if (!overrides.equals(overrides())) {
+      write(server.inUse().written(), overrides);
+    }
+  }
+
+  private String text(Map<String, String> values, Map<String, String> overrides) {
     return users()
         + content(values)
         + server.login().mark()
         + PLACE
         + server.layout().directory()
-        + "\n";
+        + "\n"
+        + (overrides.isEmpty() ? "" : RedisConf.OVERRIDES + "\n" + lines(new TreeMap<>(overrides)));
   }
 
   /** The lines that {@link AclFile} has put into our file. */
@@ -113,8 +138,8 @@ public final class ConfigFiles {
         .collect(Collectors.joining());
   }
 
-  public boolean holds(Map<String, String> values) {
-    return server.files().holds(owned, text(values)) && isIncludedLast();
+  public boolean holds(Map<String, String> values, Map<String, String> overrides) {
+    return server.files().holds(owned, text(values, overrides)) && isIncludedLast();
   }
 
   /**
@@ -122,11 +147,16 @@ public final class ConfigFiles {
    * server never reads an include line that leads nowhere.
    */
   public void write(Map<String, String> values) {
+    write(values, overrides());
+  }
+
+  /** The same with other overrides. */
+  public void write(Map<String, String> values, Map<String, String> overrides) {
     if (!isIncludedLast()) {
       requireWritable();
     }
     new AppendOnlyStart(server).prepareFor(values);
-    server.files().write(owned, text(values));
+    server.files().write(owned, text(values, overrides));
     if (!isIncludedLast()) {
       include();
     }

@@ -11,6 +11,7 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.connection.ServerException.Kind;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import io.ec2cluster.redis.internal.format.AclUser;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.role.Role;
@@ -168,7 +169,7 @@ public final class PasswordRotation {
 
   private ServerConnection open(String host, Secret password) throws ServerException {
     Address usual = server.address(host, server.layout().port());
-    return ServerConnection.open(
+    return SidePort.connect(
         new Address(host, usual.port(), usual.user(), Optional.of(password), usual.tls()),
         server.settings().connectTimeout());
   }

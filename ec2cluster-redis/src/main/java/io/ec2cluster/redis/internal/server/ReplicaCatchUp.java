@@ -4,6 +4,7 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
 import io.ec2cluster.redis.internal.connection.ServerException;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.ServerInfo.Replica;
 import io.ec2cluster.spi.StepContext;
@@ -82,7 +83,7 @@ final class ReplicaCatchUp {
 
   private boolean hasReached(Replica replica, ServerInfo paused) {
     Address address = server.address(replica.host(), replica.port());
-    try (ServerConnection connection = ServerConnection.open(address, PROBE_TIMEOUT)) {
+    try (ServerConnection connection = SidePort.connect(address, PROBE_TIMEOUT)) {
       ServerInfo now = connection.info();
       return now.replicationId().equals(paused.replicationId()) && now.offset() >= paused.offset();
     } catch (ServerException notReached) {

@@ -154,6 +154,16 @@ public final class ReplicaClients implements ClientSessions {
     }
   }
 
+  @Override
+  public boolean isClosed() {
+    return new ClientGate(server.get()).isClosed();
+  }
+
+  @Override
+  public void open() {
+    new ClientGate(server.get()).open();
+  }
+
   private static List<Client> clients(ServerConnection connection) throws ServerException {
     String own = connection.ask("CLIENT", "ID");
     return connection

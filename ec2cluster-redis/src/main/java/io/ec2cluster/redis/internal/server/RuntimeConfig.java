@@ -3,10 +3,12 @@ package io.ec2cluster.redis.internal.server;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import com.google.common.primitives.Ints;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.connection.ServerException.Kind;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -112,10 +114,17 @@ public final class RuntimeConfig {
    */
   public static boolean isSame(String name, String found, String wanted) {
     return switch (name) {
+      case "port", "tls-port" -> isSame(found, wanted) || isSidePort(found, wanted);
       case "notify-keyspace-events" -> sorted(found).equals(sorted(wanted));
       case "client-output-buffer-limit" -> limits(found).contains(limits(wanted));
       default -> isSame(found, wanted);
     };
+  }
+
+  /** Only {@link ClientGate} moves a server back from there. */
+  private static boolean isSidePort(String found, String wanted) {
+    Integer usual = Ints.tryParse(wanted);
+    return usual != null && usual > 0 && found.equals(String.valueOf(SidePort.of(usual)));
   }
 
   private static String sorted(String letters) {

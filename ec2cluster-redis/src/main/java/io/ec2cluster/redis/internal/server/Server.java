@@ -2,7 +2,6 @@ package io.ec2cluster.redis.internal.server;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
-import com.google.common.base.Throwables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.Machine;
@@ -21,6 +20,7 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerConnection.Address;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.connection.ServerException.Kind;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import io.ec2cluster.redis.internal.connection.Tls;
 import io.ec2cluster.redis.internal.format.MemorySettings;
 import io.ec2cluster.redis.internal.format.RedisConf;
@@ -34,7 +34,6 @@ import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Reply;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.StepContext;
-import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
@@ -45,7 +44,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -217,6 +215,10 @@ public final class Server {
     return new ServerControl(this);
   }
 
+  public Demotion demotion() {
+    return new Demotion(this);
+  }
+
   public boolean isRunning() {
     return !processes.all().isEmpty();
   }
@@ -266,9 +268,7 @@ public final class Server {
   private Address atLoopback(ServerException atOwnAddress) {
     boolean plain =
         usesTls()
-            && Throwables.getCausalChain(atOwnAddress).stream()
-                .flatMap(cause -> Stream.concat(Stream.of(cause), Stream.of(cause.getSuppressed())))
-                .anyMatch(ConnectException.class::isInstance)
+            && atOwnAddress.isConnectionRefused()
             && serverSettings().ownValue("tls-port").isEmpty();
     return plain
         ? new Address(
@@ -278,7 +278,7 @@ public final class Server {
 
   /** Checks the process id, so that another server is never stopped or changed by mistake. */
   private ServerConnection openOwn(Address address) throws ServerException {
-    ServerConnection connection = ServerConnection.open(address, settings.connectTimeout());
+    ServerConnection connection = SidePort.connect(address, settings.connectTimeout());
     boolean own = false;
     try {
       long pid = connection.info().number("process_id");
@@ -304,7 +304,7 @@ public final class Server {
 
   /** Connects to a server of the cluster. */
   public ServerConnection open(String host, int port) throws ServerException {
-    return ServerConnection.open(address(host, port), settings.connectTimeout());
+    return SidePort.connect(address(host, port), settings.connectTimeout());
   }
 
   public Address address(String host, int port) {
@@ -346,10 +346,13 @@ public final class Server {
     }
   }
 
-  /** The reply of another member's server. */
+  /** The reply of another member's server. One that is demoted counts as stopped. */
   public Reply<ServerInfo> reply(Member member) {
     try (ServerConnection connection = open(member.host(), member.port())) {
-      return new Reply.Answer<>(connection.infoWithWriteQuorum());
+      ServerInfo info = connection.infoWithWriteQuorum();
+      return info.followsNobody()
+          ? new Reply.Silence<>(member + " has ended its writes for a handover")
+          : new Reply.Answer<>(info);
     } catch (ServerException failure) {
       return failure.reply();
     }
@@ -380,11 +383,12 @@ public final class Server {
     return new CrashDetector(this);
   }
 
-  /** How far the server's data goes, if ec2cluster has stopped the server cleanly. */
+  /** How far the server's data goes, if ec2cluster has stopped the server cleanly or demoted it. */
   public Optional<ShutdownRecord> stopped() {
-    return isRunning() || lastRun().hasCrashed()
-        ? Optional.empty()
-        : ShutdownRecord.read(stopRecord());
+    if (isRunning()) {
+      return demotion().finalPosition();
+    }
+    return lastRun().hasCrashed() ? Optional.empty() : ShutdownRecord.read(stopRecord());
   }
 
   /** The server's pid file, if its configuration names one. */

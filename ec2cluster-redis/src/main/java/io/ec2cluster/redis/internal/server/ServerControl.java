@@ -58,6 +58,7 @@ public final class ServerControl {
       certificate.get().provide(step);
     }
     new MissingData(server).beforeStart();
+    server.demotion().forget();
     long zeros = server.lastRun().hasCrashed() ? ZeroTail.remove(server.lastPersistence()) : 0;
     if (zeros > 0) {
       step.note("removed %d zero bytes from the end of the append-only file".formatted(zeros));
@@ -207,7 +208,7 @@ public final class ServerControl {
     }
     awaitGone(step);
     // After a crash the saved file is an old one, which must not replace the append-only files.
-    if (save.isPresent() && server.stopped().isPresent()) {
+    if (save.isPresent() && !server.isRunning() && server.stopped().isPresent()) {
       save.get().moveIntoPlace(step.time().now());
     }
   }
@@ -227,10 +228,14 @@ public final class ServerControl {
       }
       ServerInfo last = connection.info();
       new MissingData(server).remember(last);
-      server.writeState(
-          server.stopRecord(),
-          new ShutdownRecord(last.replicationId(), last.offset(), primary && last.keys() == 0)
-              .text());
+      // One that follows nobody and is not demoted has restarted, and may lack writes.
+      Optional<ShutdownRecord> record =
+          last.followsNobody()
+              ? server.demotion().finalPosition(last)
+              : Optional.of(
+                  new ShutdownRecord(
+                      last.replicationId(), last.offset(), primary && last.keys() == 0));
+      record.ifPresent(end -> server.writeState(server.stopRecord(), end.text()));
       ShutdownSave save = ShutdownSave.of(server, connection, last);
       shutDown(connection, last, save.isNeeded(), step);
       ended = true;

@@ -4,7 +4,7 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.spi.StepContext;
 
-/** Holds back the clients' writes while a primary stops, as in a handover. */
+/** Holds back the clients' writes while a primary stops, or is demoted. */
 public record WritePause(Server server) {
   void begin(ServerConnection connection) throws ServerException {
     // Longer than everything that follows may take. If the server does not end, the pause is

@@ -7,8 +7,10 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.replication.StalePrimaryGuard;
+import io.ec2cluster.redis.internal.server.ClientGate;
 import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.redis.internal.server.WriteQuorum;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Member;
@@ -92,8 +94,14 @@ public final class Promotion {
   }
 
   private boolean isPromoted() {
-    Optional<ServerInfo> info = server.ask();
-    return info.isPresent() && info.get().role() == Role.PRIMARY;
+    try (ServerConnection connection = server.open()) {
+      ServerInfo info = connection.info();
+      return info.role() == Role.PRIMARY
+          && !info.isLoading()
+          && new ClientGate(server).isApplied(connection);
+    } catch (ServerException notNow) {
+      return false;
+    }
   }
 
   private void promote(StepContext step) throws InterruptedException {
@@ -103,7 +111,9 @@ public final class Promotion {
     server.awaitStart(
         step, "the server to answer", () -> server.control().hasAnswered() || !server.isRunning());
     try (ServerConnection connection = server.open()) {
+      new WriteQuorum(server).suspend(connection, step);
       connection.ask("REPLICAOF", "NO", "ONE");
+      server.demotion().finish(connection);
       applySettings(connection, step);
     } catch (ServerException refused) {
       throw new EnvironmentException(
@@ -119,12 +129,16 @@ public final class Promotion {
    */
   private void applySettings(ServerConnection connection, StepContext step) {
     try {
+      boolean suspended = new WriteQuorum(server).isSuspended();
       // Going back on a limit or policy that was given by CONFIG SET could evict keys at once.
       List<String> waiting =
           new RuntimeConfig(connection)
               .apply(
                   Maps.filterKeys(
-                      server.serverSettings().common(), name -> !name.startsWith("maxmemory")));
+                      server.serverSettings().common(),
+                      name ->
+                          !name.startsWith("maxmemory")
+                              && !(suspended && WriteQuorum.isSetting(name))));
       if (!waiting.isEmpty()) {
         step.note(
             "these settings wait for a new start of the server, which is left to you: "

@@ -62,7 +62,7 @@ public final class Rejoin {
   }
 
   private void makeFollow(StepContext step) throws InterruptedException {
-    if (server.isRunning()) {
+    if (server.isRunning() && server.demotion().finalPosition().isEmpty()) {
       throw new EnvironmentException(
           "a server still works in "
               + server.layout().directory()
@@ -104,6 +104,7 @@ public final class Rejoin {
               + "--reclone' takes a fresh"
               + " copy of the primary and moves the old files aside");
     }
+    new StopSteps(server).stopAndProve(step);
     makeRoom(step);
   }
 

@@ -127,6 +127,7 @@ public final class Reload implements Maintenance {
 
   @Override
   public void resume(StepContext step) {
+    server.demotion().abandon(step);
     new WritePause(server).end(step);
   }
 

@@ -1,5 +1,7 @@
 package io.ec2cluster.redis.internal.steps;
 
+import io.ec2cluster.redis.internal.replication.DataOnDisk;
+import io.ec2cluster.redis.internal.server.ClientGate;
 import io.ec2cluster.redis.internal.server.RemovedSettings;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.ServerSettings;
@@ -8,6 +10,7 @@ import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Step;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Writes the settings of a role into the file that ec2cluster owns. */
@@ -41,8 +44,14 @@ public final class SettingsSteps {
                 + ", which "
                 + server.layout().configFile()
                 + " includes at its end")
-        .doneIf(() -> server.config().holds(values()))
-        .action(step -> write());
+        .doneIf(() -> server.config().holds(values(), overrides()))
+        .action(
+            step -> {
+              if (wasPrimary() && overrides().isEmpty()) {
+                step.notDone(new ClientGate(server).whyOpen());
+              }
+              write();
+            });
   }
 
   void write() throws InterruptedException {
@@ -53,7 +62,24 @@ public final class SettingsSteps {
     server.makePlaces();
     new RemovedSettings(server).remember();
     server.inUse().dropPending();
-    server.config().write(values());
+    server.config().write(values(), overrides());
+  }
+
+  /** A former primary becomes a replica that is closed to clients. */
+  private Map<String, String> overrides() {
+    ClientGate gate = new ClientGate(server);
+    return role == Role.REPLICA && (gate.isClosed() || wasPrimary()) ? gate.closing() : Map.of();
+  }
+
+  /** A promotion that was given back leaves a primary's files beside a running replica. */
+  private boolean wasPrimary() {
+    return role == Role.REPLICA
+        && new DataOnDisk(server).preparedRole().equals(Optional.of(Role.PRIMARY))
+        && !(server.isRunning()
+            && server
+                .ask()
+                .filter(info -> info.role() == Role.REPLICA && !info.followsNobody())
+                .isPresent());
   }
 
   private Map<String, String> values() {

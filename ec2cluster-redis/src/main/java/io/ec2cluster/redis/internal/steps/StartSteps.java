@@ -9,6 +9,7 @@ import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.format.ServerVersion;
 import io.ec2cluster.redis.internal.replication.EmptyPrimaryGuard;
 import io.ec2cluster.redis.internal.replication.StalePrimaryGuard;
+import io.ec2cluster.redis.internal.server.ClientGate;
 import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.role.Role;
@@ -18,6 +19,7 @@ import io.ec2cluster.spi.PrimaryLocation;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -48,7 +50,9 @@ public final class StartSteps {
       return false;
     }
     try (ServerConnection connection = server.open()) {
-      return new RuntimeConfig(connection).differing(server.serverSettings().common()).isEmpty();
+      return !server.demotion().isNoted()
+          && new ClientGate(server).isApplied(connection)
+          && new RuntimeConfig(connection).differing(server.serverSettings().common()).isEmpty();
     } catch (ServerException notNow) {
       return false;
     }
@@ -71,6 +75,9 @@ public final class StartSteps {
     }
     server.awaitStart(
         step, "the server to answer", () -> server.control().hasAnswered() || !server.isRunning());
+    if (role == Role.PRIMARY) {
+      server.demotion().revert(step);
+    }
     if (role == Role.PRIMARY && server.ask().map(ServerInfo::role).orElse(role) == Role.REPLICA) {
       throw new RefusedException(
           "the server of "
@@ -89,6 +96,7 @@ public final class StartSteps {
       throws InterruptedException {
     if (role == Role.PRIMARY) {
       requireData(outdated);
+      server.config().override(Map.of());
     }
     boolean lossy = role == Role.PRIMARY && server.lastRun().hasCrashed() && server.mayLackWrites();
     String files = server.persistence().description();
@@ -131,7 +139,9 @@ public final class StartSteps {
       ServerVersion.of(connection.info()).require();
       waiting = new RuntimeConfig(connection).apply(server.serverSettings().common());
       if (waiting.isEmpty()) {
+        new ClientGate(server).apply(connection);
         follow(connection);
+        server.demotion().finish(connection);
       }
     } catch (ServerException refused) {
       throw new EnvironmentException(refused.text(), refused);

@@ -1,5 +1,6 @@
 package io.ec2cluster.redis.internal.steps;
 
+import com.google.common.collect.Maps;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.os.host.LogTail;
@@ -13,6 +14,7 @@ import io.ec2cluster.redis.internal.server.AcceptedData;
 import io.ec2cluster.redis.internal.server.MoveAside;
 import io.ec2cluster.redis.internal.server.RuntimeConfig;
 import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.redis.internal.server.WriteQuorum;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
@@ -224,8 +226,13 @@ public final class VerifySteps {
    */
   private void requireSettings(ServerConnection connection, StepContext step)
       throws ServerException {
+    boolean suspended = new WriteQuorum(server).isSuspended();
     List<String> differing =
-        new RuntimeConfig(connection).differing(server.serverSettings().common());
+        new RuntimeConfig(connection)
+            .differing(
+                Maps.filterKeys(
+                    server.serverSettings().common(),
+                    name -> !(suspended && WriteQuorum.isSetting(name))));
     if (!differing.isEmpty()) {
       step.note("the running server has other values of: " + String.join(", ", differing));
     }

@@ -122,6 +122,8 @@ class RedisConfTest {
     assertThat(version("redis_version:7.2.4\nvalkey_version:8.0.1").toString())
         .isEqualTo("Valkey 8.0.1");
     version("redis_version:6.2.1").require();
+    assertThatThrownBy(() -> version("redis_version:6.2.0").require())
+        .hasMessageContaining("6.2.1");
     assertThatThrownBy(() -> version("redis_version:6.0.16").require())
         .hasMessageContaining("Redis 6.0.16")
         .hasMessageContaining("6.2");
