@@ -24,6 +24,7 @@ import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
 import io.ec2cluster.postgres.internal.pooler.PgBouncer;
 import io.ec2cluster.postgres.internal.replication.AsynchronousStandbys;
 import io.ec2cluster.postgres.internal.replication.ConnectedReplicas;
+import io.ec2cluster.postgres.internal.replication.DamageCheck;
 import io.ec2cluster.postgres.internal.replication.DetachReplica;
 import io.ec2cluster.postgres.internal.replication.DurabilitySettings;
 import io.ec2cluster.postgres.internal.replication.MissingWalCheck;
@@ -328,6 +329,11 @@ final class PostgresNode implements EngineNode {
   @Override
   public boolean awaitsDisk() {
     return Interruptible.ask(() -> probes.get().awaitsDisk());
+  }
+
+  @Override
+  public Optional<String> damage() {
+    return Interruptible.ask(() -> new DamageCheck(server.get()).find());
   }
 
   @Override

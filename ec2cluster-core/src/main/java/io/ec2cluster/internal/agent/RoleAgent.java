@@ -26,6 +26,7 @@ import io.ec2cluster.internal.agent.http.ClientQueries;
 import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.agent.http.HealthChecks;
 import io.ec2cluster.internal.agent.http.TopologyFeed;
+import io.ec2cluster.internal.agent.monitor.DamageSampler;
 import io.ec2cluster.internal.agent.monitor.DiskSampler;
 import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
@@ -224,6 +225,10 @@ final class RoleAgent {
     config.ifPresent(one -> loops.add(loop("configuration", one::round, one::awaitNextRound)));
     if (settings.failover() != FailoverPolicy.OFF) {
       loops.add(loop("candidates", members::round, members::awaitNextRound));
+    }
+    if (failover.isPresent()) {
+      DamageSampler damage = new DamageSampler(engine, samples, log);
+      loops.add(loop("logins", damage::round, damage::awaitNextRound));
     }
     if (settings.dns().replicaName().isPresent()) {
       PoolWatch pool = new PoolWatch(engine, samples, MaxAges.of(settings.agent()), time, log);

@@ -2,12 +2,14 @@ package io.ec2cluster.simulation.agent;
 
 import static io.ec2cluster.simulation.agent.Sabotage.LOSS;
 import static io.ec2cluster.simulation.agent.Sabotage.NOT_HEALED;
+import static io.ec2cluster.simulation.agent.Sabotage.NO_PRIMARY;
 import static io.ec2cluster.simulation.agent.Sabotage.PRIMARY_STOPS;
 import static io.ec2cluster.simulation.agent.Sabotage.TWO_WRITERS;
 import static io.ec2cluster.simulation.agent.Sabotage.breaking;
 import static io.ec2cluster.simulation.runtime.Interception.invoke;
 
 import com.google.common.collect.Maps;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
 import io.ec2cluster.internal.primary.failover.PrimaryState;
 import io.ec2cluster.internal.primary.failover.Waiver;
 import io.ec2cluster.internal.store.record.RoleRecord;
@@ -16,6 +18,7 @@ import io.ec2cluster.simulation.runtime.Interception.Body;
 import io.ec2cluster.simulation.runtime.Interception.Call;
 import io.ec2cluster.spi.Position;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,7 +59,7 @@ final class FailoverSabotages {
                 THREE,
                 Opening.HANDOVER,
                 Fault.of(Harm.KILL_AGENT, 2).at("record: published i-2"),
-                Fault.of(Harm.ISOLATE, 2, 40).afterMillis(1300)),
+                Fault.of(Harm.ISOLATE, 2, 40).at("written the record")),
         breaking("the record is taken only if it bears a lower token")
             .by("Takeover.mayTake", call -> true)
             .shows(
@@ -64,6 +67,30 @@ final class FailoverSabotages {
                 PAIR,
                 Opening.PRIMARY_LOSES_POWER,
                 Fault.of(Harm.FREEZE_AGENT, 2, 40).at("lease: i-2")),
+        breaking("waivers end if they have not saved the primary")
+            .by("PrimaryProtocol.releaseWaivers", call -> null)
+            .shows(
+                NO_PRIMARY,
+                new Setup(Storage.SNAPSHOT, 3, true),
+                Opening.HANDOVER,
+                Fault.of(Harm.LOSE_POWER, 3, 2).at("record: claimed"),
+                Fault.of(Harm.TABLE_OUTAGE, 1, 10).at("has ended 'promote the server'")),
+        breaking("a handover that is called off leaves failover armed")
+            .by("ArmedTakeBack.attempt", call -> Optional.empty())
+            .shows(
+                NO_PRIMARY,
+                THREE,
+                Opening.HANDOVER,
+                Fault.of(Harm.INTERRUPT_PROCESS, 1).at("has managed to stop the server"),
+                Fault.of(Harm.TERMINATE, 1).at("begins to start the server")),
+        breaking("an offer is taken back only under a new grant")
+            .by("Takeover.takeBack", FailoverSabotages::takeBackUnderOldGrant)
+            .shows(
+                TWO_WRITERS,
+                PAIR,
+                Opening.HANDOVER,
+                Fault.of(Harm.FREEZE_AGENT, 2, 3).at("record: handover").afterMillis(35),
+                Fault.of(Harm.INTERRUPT_PROCESS, 1)),
         breaking("every other write of the record leaves the token out")
             .by("RoleRecordBuilder.build", FailoverSabotages::buildWithToken)
             .shows(
@@ -330,7 +357,17 @@ final class FailoverSabotages {
   private static Object beginWithoutWrite(Call call) throws Throwable {
     Object state = call.field("state");
     invoke(state, "markDisarmed", Objects.requireNonNull(invoke(state, "record")));
+    HostProcess.calling().host.cluster.moment("acts as if it had written the record");
     return true;
+  }
+
+  private static Object takeBackUnderOldGrant(Call call) {
+    Heartbeat stored = call.argument(1, Heartbeat.class);
+    RoleRecord offer = call.argument(3, RoleRecord.class);
+    RoleRecord next = offer.takenBack(Instant.EPOCH, "back", stored.token());
+    Heartbeat same = stored.renewed(stored.candidates(), "back");
+    return Objects.requireNonNull(
+        invoke(call.argument(0, Object.class), "replace", stored, same, offer, next));
   }
 
   private static Object buildWithToken(Call call) throws Throwable {

@@ -29,7 +29,6 @@ import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Brings back a server that was stopped for a restart or a handover. The agent leaves a server
@@ -181,15 +180,13 @@ public final class PlannedStop {
     return view.record()
         .filter(this::invites)
         .map(
-            own ->
-                roleStore.swap(
-                    view, own.rewritten(Nonces.fresh(context.random()), OptionalLong.empty())))
+            own -> roleStore.swap(view, own.rewritten(Nonces.fresh(context.random()), own.token())))
         .orElse(view)
         .record();
   }
 
   private boolean invites(RoleRecord record) {
-    return isOwn(record) && record.invitation().isPresent() && !node.hasCrashed();
+    return isOwn(record) && record.invitation().isPresent();
   }
 
   /** This node's assignment by a published record. */

@@ -4,11 +4,13 @@ import static io.ec2cluster.internal.agent.rules.MadeUpRecords.claimedBy;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.internal.agent.monitor.DamageSampler;
 import io.ec2cluster.internal.primary.failover.TakeoverCause;
 import io.ec2cluster.internal.primary.steps.StopNote;
 import io.ec2cluster.role.Role;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +89,21 @@ class PrimaryServerTest {
 
     assertThat(illnessAfter(9)).isEmpty();
     assertThat(illnessAfter(1)).contains(TakeoverCause.DISK_ERROR);
+  }
+
+  @Test
+  void damageHasToBeFoundThreeTimesInARow() {
+    DamageSampler logins = new DamageSampler(node.engine, node.samples, node.log);
+    node.sample();
+
+    for (String found : List.of("bad", "bad", "", "bad", "bad")) {
+      node.server.damage = Optional.of(found).filter(why -> !why.isEmpty());
+      logins.round();
+      assertThat(primary.illness()).isEmpty();
+    }
+    logins.round();
+
+    assertThat(primary.illness()).contains(TakeoverCause.DAMAGED);
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.ec2cluster.internal.os.process.Proc;
 import io.ec2cluster.internal.os.state.StartPermit;
 import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
@@ -40,6 +41,9 @@ public final class ServerControl {
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration ORPHANS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+  /** How long a handover waits for the walsenders of a stopping primary. */
+  private static final Duration WALSENDERS = Duration.ofMillis(200);
 
   private static final Duration PROGRESS_CHECK_INTERVAL = Duration.ofMillis(500);
 
@@ -83,6 +87,7 @@ public final class ServerControl {
   public void start(StepContext step) throws InterruptedException {
     Command command = startCommand();
     new SkippedTimelines(new DataDirectory(layout, programs), files).removeUnused();
+    StaleLockFiles.remove(server);
     log.begin();
     if (layout.rpmUnit().isPresent() && usesUnit()) {
       restoreLabels(step);
@@ -170,34 +175,6 @@ public final class ServerControl {
     }
   }
 
-  /**
-   * Explains a stale lock file that keeps the server from starting. Its process id now belongs to
-   * another program, or a power failure left it empty (source, {@code CreateLockFile}).
-   */
-  private String staleLock() {
-    Path file = layout.dataDirectory().resolve("postmaster.pid");
-    if (!Files.exists(file) || !processes.all().isEmpty()) {
-      return "";
-    }
-    Optional<PostmasterPidFile> stale = PostmasterPidFile.parse(OwnedFiles.read(file));
-    Optional<String> why =
-        stale.isEmpty()
-            ? Optional.of("holds no process id")
-            : ProcessHandle.of(stale.get().pid())
-                .map(
-                    other ->
-                        "its process id "
-                            + other.pid()
-                            + " is another program's now"
-                            + other.info().command().map(name -> " (" + name + ")").orElse(""));
-    return why.map(
-            text ->
-                (". %s is left from an earlier run, and %s: remove that file, then run this "
-                        + "again")
-                    .formatted(file, text))
-        .orElse("");
-  }
-
   /** Why the server did not start, and what it has logged since {@link #start}, for messages. */
   public String logOfStart() {
     if (processes.postmaster().isEmpty()) {
@@ -208,7 +185,7 @@ public final class ServerControl {
     // collector runs.
     String tail = log.logTail();
     boolean inJournal = usesUnit() && (layout.rpmUnit().isPresent() || tail.isEmpty());
-    return (inJournal ? " (see 'journalctl -u " + unit() + "')" : "") + staleLock() + tail;
+    return (inJournal ? " (see 'journalctl -u " + unit() + "')" : "") + tail;
   }
 
   /**
@@ -246,12 +223,16 @@ public final class ServerControl {
         .filter(ControlFile::cleanlyStopped);
   }
 
-  /** A walsender ends when its replica has confirmed everything (source, {@code WalSndDone}). */
-  private boolean hasStopped(boolean writesOnly) throws InterruptedException {
-    return !processes.any()
-        || (writesOnly
-            && processes.activities().values().stream().noneMatch(act -> act.contains("walsender"))
-            && shutDown().isPresent());
+  /**
+   * A walsender ends when its replica has confirmed everything (source, {@code WalSndDone}). That
+   * is cheaper to see than the shutdown checkpoint, but clients must not wait for a slow replica.
+   */
+  private boolean hasStopped(boolean writesOnly, Map<Long, String> acts, Duration waited)
+      throws InterruptedException {
+    if ((!writesOnly || waited.compareTo(WALSENDERS) < 0) && stillSends(acts)) {
+      return false;
+    }
+    return !processes.any() || (writesOnly && shutDown().isPresent());
   }
 
   private boolean stop(boolean writesOnly, StepContext step) throws InterruptedException {
@@ -281,12 +262,12 @@ public final class ServerControl {
   private boolean awaitStop(boolean writesOnly, Duration timeout, StepContext step)
       throws InterruptedException {
     Time time = step.time();
-    long end = time.nanos() + timeout.toNanos();
+    TimeLimit limit = TimeLimit.of(time, timeout, "");
     long lastMove = time.nanos();
     long nextCheck = lastMove;
     Map<Long, String> acts = Map.of();
-    while (stillSends(acts) || !hasStopped(writesOnly)) {
-      if (time.nanos() - end >= 0) {
+    while (!hasStopped(writesOnly, acts, limit.waited())) {
+      if (limit.isOver()) {
         return false;
       }
       if (time.nanos() - nextCheck >= 0) {
