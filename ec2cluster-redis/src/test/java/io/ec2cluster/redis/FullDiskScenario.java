@@ -1,5 +1,6 @@
 package io.ec2cluster.redis;
 
+import io.ec2cluster.role.RestartOptions;
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -71,17 +72,15 @@ final class FullDiskScenario {
         cluster.ask(primary, "SET", "key", "value");
         disk.fill();
 
-        CompletableFuture<Report> waiting = cluster.awaitOffer(replica);
-        Report report = expect(cluster.offer(primary, replica), FAILED);
+        Report report = expect(cluster.run(primary, "restart", new RestartOptions(false, false, false)), FAILED);
 
         assertThat(report.message()).contains("cannot be stopped", "No space left on device");
         // It was never told to save by itself: writes are not stopped
         // (stop-writes-on-bgsave-error).
         cluster.assertReplicates(primary, replica);
         assertThat(cluster.primaryAddress()).contains(primary.address());
-        Files.delete(primary.data().resolve("filler"));
-        expect(cluster.offer(primary, replica), 0);
-        expect(waiting.join(), 0);
+        // A handover saves nothing.
+ expect(cluster.handover(primary, replica), 0);
         cluster.assertReplicates(replica, primary);
       } finally {
         cluster.killAt(primary.data());

@@ -41,8 +41,8 @@ abstract class OtherVersionContract {
     this.expected = expected;
     Path program = program();
     first = cluster.node(11, settings -> settings.program(program));
-    // With append-only files it would need a full copy of a newer successor, and not read that.
-    second = cluster.node(12, settings -> settings.program(program).settings(SNAPSHOTS));
+    // Snapshots only, so that both kinds of files are covered.
+ second = cluster.node(12, settings -> settings.program(program).settings(SNAPSHOTS));
     newer = newer(program);
   }
 
@@ -73,6 +73,7 @@ abstract class OtherVersionContract {
 
       writers.finish().assertOnePrimary().assertNothingLost(second);
     }
+ expect(cluster.poolCheck(newer), 0);
     cluster.assertReplicates(second, first, newer);
     try (KeyWriters writers = new KeyWriters(cluster, all)) {
       expect(cluster.handover(second, newer), 0);

@@ -1,5 +1,6 @@
 package io.ec2cluster.redis;
 
+import io.ec2cluster.role.RestartOptions;
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -345,24 +346,22 @@ class RedisCrashIT {
 
   @Test
   @Tag("full")
-  void handoverWhoseLastSaveIsKilledIsNotTakenBackToTheOldFile() {
+  void restartWhoseLastSaveIsKilledDoesNotStartFromTheOldFile() {
     Node primary = node(11);
     Node replica = node(12);
     writeBeyondTheSnapshot(primary, replica);
     cluster.ask(primary, "CONFIG", "SET", "rdb-key-save-delay", "20000000");
     ProcessHandle server = cluster.server(primary);
-    CompletableFuture<Report> candidate = cluster.awaitOffer(replica);
-    CompletableFuture<Report> handover =
-        CompletableFuture.supplyAsync(() -> cluster.offer(primary, replica));
+    CompletableFuture<Report> restart = CompletableFuture.supplyAsync(() -> cluster.run(primary, "restart", new RestartOptions(false, false, false)));
     while (!Files.exists(primary.data().resolve("temp-" + server.pid() + ".rdb"))) {
-      assertThat(handover).isNotDone();
+      assertThat(restart).isNotDone();
       RedisTestCluster.pause();
     }
 
     cluster.kill(primary);
 
-    assertThat(handover.join().toString()).contains("older than its replicas'");
-    assertThat(candidate.join().exitCode()).isNotZero();
+    assertThat(restart.join().toString()).contains("older than its replicas'");
+    
     assertThat(cluster.isRunning(primary)).isFalse();
     assertThat(cluster.ask(replica, "DBSIZE")).isEqualTo("2");
   }

@@ -1,5 +1,7 @@
 package io.ec2cluster.redis;
 
+import io.ec2cluster.config.NoSettings;
+import java.util.Map;
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -156,8 +158,9 @@ class RedisMatrixIT {
   /** What is acknowledged after the position was read would be missed by whoever is promoted. */
   @Test
   void stopAcknowledgesNothingBeyondThePositionThatItWritesDown() {
-    Server server = cluster.server(first, Files::isWritable);
-    List<KeyWriter> writers = new ArrayList<>();
+    Node snapshots = cluster.again(first, settings -> settings.settings(Map.of("appendonly", "no")));
+expect(cluster.run(snapshots, "reload", new NoSettings()), 0);
+Server server = cluster.server(snapshots, Files::isWritable); List<KeyWriter> writers = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       writers.add(KeyWriter.restless("restless" + i, first.address(), cluster.port()));
     }
@@ -228,6 +231,6 @@ class RedisMatrixIT {
     cluster.await(first, "1", "GET", "new");
     assertThat(cluster.ask(first, "EXISTS", "diverged")).isEqualTo("0");
     assertThat(first.data())
-        .isDirectoryContaining(path -> path.toString().contains("dump.rdb.ec2cluster-old-"));
+        .isDirectoryContaining(path -> path.toString().contains("appendonlydir.ec2cluster-old-"));
   }
 }

@@ -1,5 +1,7 @@
 package io.ec2cluster.redis;
 
+import io.ec2cluster.redis.internal.connection.SidePort;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.SharedKey;
@@ -25,6 +27,9 @@ class TemplateIT extends GroupTemplateContract {
   protected int port() {
     return 6379;
   }
+
+  @Override
+  protected List<String> memberPorts() { return Stream.concat(super.memberPorts().stream(), Stream.of(String.valueOf(SidePort.of(port())))).toList(); }
 
   @Override
   protected Class<? extends Record> section() {

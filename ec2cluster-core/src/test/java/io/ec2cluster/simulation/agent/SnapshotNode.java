@@ -1,5 +1,6 @@
 package io.ec2cluster.simulation.agent;
 
+import io.ec2cluster.internal.primary.steps.RoleSteps;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -97,9 +98,9 @@ class SnapshotNode extends ModelNode {
 
   @Override
   public List<Step> stopWrites() {
-    return List.of(
-        step("write the demotion down", () -> !server.runs(), step -> server.demotedOnDisk = true),
-        step("demote the server", () -> !server.runs(), step -> server.demote()));
+    // Faults name this step, whatever the engine.
+Step demotion = step("stop the server", () -> !server.runs(), step -> server.demote());
+return RoleSteps.before(List.of(demotion), () -> server.demotedOnDisk = true);
   }
 
   @Override

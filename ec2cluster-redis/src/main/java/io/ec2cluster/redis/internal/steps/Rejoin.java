@@ -70,7 +70,7 @@ public final class Rejoin {
     }
     ServerInfo info = new PrimaryLink(server, assignment.get().primary()).require(step);
     ReplicationHistory primary = ReplicationHistory.of(info);
-    if (server.persistence().isEmpty()) {
+    if (!server.isRunning() && server.persistence().isEmpty()) {
       step.note(server.layout().directory() + " holds no data: it gets a copy");
       return;
     }
