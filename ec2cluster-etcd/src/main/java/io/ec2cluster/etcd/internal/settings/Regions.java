@@ -3,7 +3,6 @@ package io.ec2cluster.etcd.internal.settings;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCloud;
-import io.ec2cluster.aws.DynamoDbTable;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CoordinationProvider;
 import io.ec2cluster.coordination.Coordination;
@@ -14,6 +13,7 @@ import io.ec2cluster.etcd.internal.group.ScalingApi;
 import io.ec2cluster.etcd.internal.group.ScalingQuery;
 import io.ec2cluster.etcd.internal.regions.PeerAccess;
 import io.ec2cluster.etcd.internal.regions.SecurityGroup;
+import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
 import io.ec2cluster.internal.os.text.Sha256;
 import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.spi.OperationContext;
@@ -122,14 +122,12 @@ public final class Regions {
               Suppliers.memoize(
                   () -> aws.clients().regional("Auto Scaling", AutoScalingClient.builder())),
               () -> aws.clients().ec2(),
-              aws.retry()),
-          aws);
+              aws.retry()));
     }
     Map<String, ScalingApi> apis = new LinkedHashMap<>();
     settings.regions().forEach(region -> apis.put(region, api(aws, region)));
     if (!areSeveral()) {
-      ScalingApi only = apis.values().iterator().next();
-      return new OneRegion(query, only, only::states);
+      return new OneRegion(query, apis.values().iterator().next());
     }
     return new RegionalInstances(
         query, apis, member ? Optional.of(access(aws, cluster)) : Optional.empty());
