@@ -1,5 +1,6 @@
 package io.ec2cluster.simulation.agent;
 
+import io.ec2cluster.internal.primary.steps.RoleSteps;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -51,9 +52,12 @@ class SnapshotNode extends ModelNode {
             "write a primary's settings",
             () -> {
               Integer unused = admitted.get();
-              return server.madeFor.equals(Optional.of(Role.PRIMARY));
+              return server.madeFor.equals(Optional.of(Role.PRIMARY)) && !server.demotedOnDisk;
             },
-            step -> server.madeFor = Optional.of(Role.PRIMARY));
+            step -> {
+              server.madeFor = Optional.of(Role.PRIMARY);
+              server.demotedOnDisk = false;
+            });
     return List.of(
         settings.withAction(
             step -> {
@@ -84,7 +88,24 @@ class SnapshotNode extends ModelNode {
 
   private void startUnless(Optional<String> refusal) throws InterruptedException {
     refuseIf(refusal);
-    startServer();
+    server.demotedOnDisk = false;
+    if (server.isDemoted()) {
+      server.start();
+    } else {
+      startServer();
+    }
+  }
+
+  @Override
+  public List<Step> stopWrites() {
+    // Faults name this step, whatever the engine.
+Step demotion = step("stop the server", () -> !server.runs(), step -> server.demote());
+return RoleSteps.before(List.of(demotion), () -> server.demotedOnDisk = true);
+  }
+
+  @Override
+  public Optional<String> startsByInitAlone() {
+    return Optional.of("a handover has demoted the server").filter(any -> server.demotedOnDisk);
   }
 
   private static void refuseIf(Optional<String> refusal) {
