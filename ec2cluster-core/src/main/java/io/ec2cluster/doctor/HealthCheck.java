@@ -34,10 +34,13 @@ public enum HealthCheck {
   TRANSACTION_WAITING(
       Severity.WARNING,
       "unless its transaction manager ends it, run COMMIT PREPARED or ROLLBACK PREPARED in its database"),
-  /** A member's pooler does not serve clients. */
-  POOLER_FAILING(Severity.PROBLEM, "read the agent's log on that node"),
-  /** A pooler refuses some clients, or makes them wait. */
-  POOLER_LIMITED(Severity.WARNING, "correct postgres.hba, or raise max_connections"),
+  /** A member's pooler does not serve, turns clients away, or has kept some waiting for 15 s. */
+  POOLER_FAILING(
+      Severity.PROBLEM, "end long transactions or idle clients, or read the logs on that node"),
+  /** A pooler refuses some users, makes clients wait for a second, or is nearly full. */
+  POOLER_LIMITED(
+      Severity.WARNING,
+      "correct postgres.hba, shorten transactions, or raise postgres.pooler-size or max_connections"),
   /** A disk is full or read-only. */
   DISK_FULL(Severity.PROBLEM, "make room or enlarge it, and see dmesg for errors"),
   /** A disk is nearly full. */

@@ -155,7 +155,7 @@ public record PostgresSettings(
     @Setting(value = "its port, the same on every member", defaultValue = "6432") int poolerPort,
     @Setting(
             value =
-                "the most connections that it opens to the primary for one user in one database",
+                "the most connections that it opens to the primary for one user in one database, while the primary has room",
             defaultValue = "20")
         int poolerSize,
     @Setting(

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -212,6 +213,54 @@ class PoolerIT {
 
   @Order(3)
   @Test
+  void aNewClientPreparesItsStatementAfterTheColumnsHaveChanged() throws SQLException {
+    sql("CREATE ROLE migrator LOGIN SUPERUSER PASSWORD '%s' IN ROLE app".formatted(PASSWORD));
+    String login = APP + "&preferQueryMode=extended&prepareThreshold=1";
+    try (Connection owner = cluster.connect(first, nodes.port(), "app?user=migrator");
+        Statement change = owner.createStatement()) {
+      change.execute("CREATE TABLE orders (id int); GRANT ALL ON orders TO PUBLIC");
+      for (String alteration : List.of("ADD a text", "ADD b text", "ALTER id TYPE bigint")) {
+        change.execute("ALTER TABLE orders " + alteration);
+        try (Connection client = cluster.connect(second, cluster.port, login);
+            PreparedStatement query = client.prepareStatement("SELECT * FROM orders")) {
+          // In a transaction the driver cannot hide a failure by trying again.
+          client.setAutoCommit(false);
+          assertThat(query.execute()).isTrue();
+          client.commit();
+        }
+      }
+    }
+  }
+
+  @Order(3)
+  @Test
+  void aPoolGrowsForItsWaitingClientsAndIsReportedWhenItIsStuck()
+      throws SQLException, IOException, InterruptedException {
+    List<Connection> leaked = new ArrayList<>();
+    Process waiting;
+    try {
+      for (int count = 0; count < 20; count++) {
+        Connection client = cluster.connect(second, cluster.port, APP);
+        leaked.add(client);
+        client.setAutoCommit(false);
+        assertThat(serverOf(client)).isEqualTo(first.address());
+      }
+      waiting = cluster.pgbench(second, cluster.port, "SELECT 1;", "-t1");
+
+      Eventually.holds(
+          () ->
+              assertThat(nodes.status(first).output())
+                  .contains("wait at the pooler of i-12", "long transactions hold"));
+    } finally {
+      for (Connection client : leaked) {
+        client.close();
+      }
+    }
+    assertThat(PooledNodes.output(waiting)).contains("processed: 1/1");
+  }
+
+  @Order(3)
+  @Test
   @Tag("full")
   void busyPoolsLeaveRoomOnThePrimary() throws IOException, InterruptedException {
     List<String> users = List.of("busy1", "busy2", "busy3");
@@ -224,7 +273,7 @@ class PoolerIT {
       for (String user : users) {
         loads.add(
             cluster.pgbench(
-                node, cluster.port, "SELECT pg_sleep(0.5);", "-c20", "-T200", "-U" + user));
+                node, cluster.port, "SELECT pg_sleep(2);", "-c30", "-T200", "-U" + user));
       }
     }
 
@@ -240,7 +289,7 @@ class PoolerIT {
                           nodes.sql(
                               first,
                               "SELECT count(*) FROM pg_stat_activity WHERE usename ~ '^busy'")))
-                  .isBetween(12, 77));
+                  .isBetween(60, 87));
       assertThat(admits(first, nodes.port(), APP)).as("directly").isTrue();
       assertThat(admits(second, cluster.port, APP)).as("another user").isTrue();
     } finally {
@@ -360,6 +409,57 @@ class PoolerIT {
   @Order(7)
   @Test
   @Tag("full")
+  void isReportedWhenFrozenOrOutOfFilesAndStartsDespiteAStalePidFile()
+      throws IOException, InterruptedException, SQLException {
+    ProcessHandle pooler = cluster.pooler(second).orElseThrow();
+    Path folder = second.folder().resolve("data.pooler");
+    List<Connection> crowd = new ArrayList<>();
+    Process other =
+        new ProcessBuilder("tail", "-f", folder.resolve("pgbouncer.ini").toString()).start();
+    try {
+      ProcessBuilder limit = new ProcessBuilder("prlimit", "--nofile=100", "--pid=" + pooler.pid());
+      if (!nodes.user().equals(System.getProperty("user.name"))) {
+        limit.command().addAll(0, List.of("runuser", "-u", nodes.user(), "--"));
+      }
+      assertThat(limit.start().waitFor()).isZero();
+      Eventually.holds(() -> assertThat(admitsAtOnce(55, crowd)).isFalse());
+      assertThat(nodes.status(first).expect(10).output())
+          .contains("the pooler of i-12 turns new clients away", "open files");
+
+      Signals.send("STOP", pooler);
+      assertThat(nodes.status(first).expect(10).output())
+          .contains("the pooler of i-12 does not answer", "frozen");
+
+      Files.writeString(folder.resolve("pgbouncer.pid"), String.valueOf(other.pid()));
+      pooler.destroyForcibly();
+      cluster.awaitServing(second);
+      assertThat(other.isAlive()).isTrue();
+    } finally {
+      pooler.destroyForcibly();
+      other.destroyForcibly();
+      for (Connection client : crowd) {
+        client.close();
+      }
+    }
+  }
+
+  /** Connects clients until there are so many, and then tries another one. */
+  private boolean admitsAtOnce(int count, List<Connection> crowd) {
+    try {
+      while (crowd.size() < count) {
+        crowd.add(cluster.connect(second, cluster.port, APP));
+      }
+      cluster.connect(second, cluster.port, APP).close();
+      return true;
+    } catch (SQLException refused) {
+      assertThat(refused.getMessage()).contains("max_client_conn");
+      return false;
+    }
+  }
+
+  @Order(7)
+  @Test
+  @Tag("full")
   void anSslmodeThatThePrimaryDoesNotMeetCutsNoClientOff() throws IOException {
     Path file = first.folder().resolve("config.yaml");
     String before = Files.readString(file);
@@ -398,7 +498,10 @@ class PoolerIT {
       assertThat(serverOf(client)).isEqualTo(first.address());
 
       assertThat(nodes.run(first, "handover").expect(4).output())
-          .contains("still has running transactions");
+          .contains(
+              "still has running transactions", "the user 'app' in the database 'app' from 127.0.")
+          .containsPattern("open for at least [1-9]\\d")
+          .doesNotContain("inet_server_addr");
 
       assertThat(admits(second, cluster.port, APP)).isTrue();
       client.commit();

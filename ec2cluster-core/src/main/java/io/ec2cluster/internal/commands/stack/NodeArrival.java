@@ -27,7 +27,9 @@ public final class NodeArrival {
   /** A start that {@code systemctl stop} cuts off also leaves the unit failed. */
   private static final Set<String> STOPPED_BY_HAND = ImmutableSet.of("9", "15", "130", "143");
 
-  /** Debian's empty Postgres cluster has 40 MB. A volume that a person has attached may have more. */
+  /**
+   * Debian's empty Postgres cluster has 40 MB. A volume that a person has attached may have more.
+   */
   private static final long EMPTY_MEGABYTES = 100;
 
   private static final String DEAD = "dead";

@@ -86,7 +86,8 @@ class NodeArrivalTest {
 
   private CommandResult answer(Command command) {
     return switch (command.arguments().get(0)) {
-      case "ec2cluster" -> FakeCommands.ended(Integer.parseInt(next(searches)), "has no primary", "");
+      case "ec2cluster" ->
+          FakeCommands.ended(Integer.parseInt(next(searches)), "has no primary", "");
       case "du" -> FakeCommands.ended(1, size, "");
       default ->
           FakeCommands.succeeded(command.arguments().contains("SubState") ? next(states) : status);

@@ -1,7 +1,7 @@
 package io.ec2cluster.postgres.internal.pooler;
 
-import com.google.common.base.Splitter;
 import io.ec2cluster.config.Secret;
+import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
@@ -135,45 +135,51 @@ final class BuiltInPgBouncer extends PgBouncer {
   }
 
   private static String poolSize(int size) {
-    return "SET %s = %s;\n".formatted(PoolerConfig.POOL_SIZE, size);
+    return set(PoolerConfig.POOL_SIZE, size);
   }
 
-  /**
-   * Sets the label, and its size unless a pause has begun. Returns whether the pools have shrunk.
-   */
-  boolean relabel(PoolerLabel label) throws InterruptedException {
-    Map<String, String> now = shownSettings();
-    Optional<PoolerLabel> before = PoolerLabel.find(now);
-    int size = Integer.parseInt(now.getOrDefault(PoolerConfig.POOL_SIZE, "0"));
-    boolean paused = size == WHILE_PAUSED && before.filter(old -> old.size() == size).isEmpty();
-    String resize = paused || size == label.size() ? "" : poolSize(label.size());
-    if (!resize.isEmpty() || !before.equals(Optional.of(label))) {
-      require(
-          inSession(resize + "SET %s = '%s';\n".formatted(PoolerLabel.SETTING, label.text())),
-          "SET");
+  private static String set(String name, Object value) {
+    return "SET %s = '%s';\n".formatted(name, value);
+  }
+
+  /** Whether these settings have the size with which a pause begins. */
+  static boolean isPausing(ConsoleTables.Row settings) {
+    return settings.number(PoolerConfig.POOL_SIZE) == WHILE_PAUSED
+        && PoolerLabel.find(settings).filter(label -> label.size() == WHILE_PAUSED).isEmpty();
+  }
+
+  /** Sets those of the settings that differ from the present ones. */
+  void change(ConsoleTables.Row now, Map<String, String> next) throws InterruptedException {
+    String changes =
+        next.entrySet().stream()
+            .filter(one -> !now.text(one.getKey()).equals(one.getValue()))
+            .map(one -> set(one.getKey(), one.getValue()))
+            .collect(Collectors.joining());
+    if (!changes.isEmpty()) {
+      require(inSession(changes), "SET");
     }
-    return label.size() < size;
   }
 
   Optional<PoolerLabel> findLabel() throws InterruptedException {
     return PoolerLabel.find(shownSettings());
   }
 
-  private Map<String, String> shownSettings() throws InterruptedException {
-    CommandResult result = inSession("SHOW CONFIG;\n");
-    require(result, "SHOW CONFIG");
-    return result
-        .output()
-        .lines()
-        .map(Splitter.on('|')::splitToList)
-        .filter(row -> row.size() > 1)
-        .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1), (first, second) -> first));
+  ConsoleTables.Row shownSettings() throws InterruptedException {
+    return show(ConsoleTables.question("CONFIG")).pairs(0, "key", "value");
   }
 
   List<Pool> pools() throws InterruptedException {
-    CommandResult result = inSession("\\t off\nSHOW POOLS;\n\\t on\n");
-    require(result, "SHOW POOLS");
-    return Pool.inUse(result.output());
+    return Pool.inUse(show(ConsoleTables.question("POOLS")).rows(0));
+  }
+
+  PoolerLoad load() throws InterruptedException {
+    return PoolerLoad.of(show(PoolerLoad.QUESTION));
+  }
+
+  private ConsoleTables show(String question) throws InterruptedException {
+    CommandResult result = inSession(question);
+    require(result, "SHOW");
+    return new ConsoleTables(result.output());
   }
 
   /** Makes it read its files, and returns whether it runs. */
@@ -199,18 +205,24 @@ final class BuiltInPgBouncer extends PgBouncer {
     return console("SHOW POOLS;\n", TIMEOUT).output().lines().count() > 1;
   }
 
-  /** What is wrong with it, as the end of a sentence. */
-  Optional<String> fault(Optional<Member> primary) throws InterruptedException {
+  /** What keeps all clients of the pooler with this name from the primary. */
+  Optional<Finding> fault(String pooler, Optional<Member> primary) throws InterruptedException {
     CommandResult result = inSession(SHOW);
-    if (!result.succeeded()) {
-      return Optional.of(
-          isDown(result)
-              ? "does not run"
-              : "does not answer at port %s (%s)"
-                  .formatted(settings.port(), ErrorText.inOneLine(reason(result))));
+    if (result.succeeded()) {
+      return primary
+          .filter(member -> !hasAllAt(entries(result), member))
+          .map(member -> pooler + " does not lead to the primary " + member.instanceId())
+          .map(fact -> Finding.problem(fact, PoolerCheck.SEE_AGENT));
     }
-    return primary
-        .filter(member -> !hasAllAt(entries(result), member))
-        .map(member -> "does not lead to the primary " + member.instanceId());
+    if (isDown(result)) {
+      return Optional.of(Finding.problem(pooler + " does not run", PoolerCheck.SEE_AGENT));
+    }
+    return Optional.of(
+        Finding.problem(
+            "%s does not answer at port %s (%s)"
+                .formatted(pooler, settings.port(), ErrorText.inOneLine(reason(result))),
+            result.timedOut() || result.errors().contains("timeout expired")
+                ? "see that the members reach that port. If so, it is frozen or out of files: read its log and kill its process, which is then started again"
+                : PoolerCheck.SEE_AGENT));
   }
 }

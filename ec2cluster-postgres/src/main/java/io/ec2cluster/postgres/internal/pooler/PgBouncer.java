@@ -42,6 +42,7 @@ public abstract sealed class PgBouncer implements Pooler
   /** For a routine look at a primary that may be dead, while its successor needs this thread. */
   private static final Duration ROUTINE_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final Duration WHILE_CLIENTS_WAIT = Duration.ofSeconds(2);
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
   static final String SHOW = "SHOW DATABASES;\n";
   static final String SERVERS = "SHOW SERVERS;\n";
@@ -108,11 +109,25 @@ public abstract sealed class PgBouncer implements Pooler
   final void drain(String commands, String setting, String advice) throws InterruptedException {
     CommandResult result = console(commands, settings.drainTimeout());
     if (result.timedOut()) {
+      String oldest =
+          transactions(WHILE_CLIENTS_WAIT).stream()
+              .findFirst()
+              .map(one -> ", above all " + one.text())
+              .orElse(", or does not answer");
       throw new DeadlineException(
-          "%s still has running transactions after %s%s, or does not answer: run this again when they have ended%s"
-              .formatted(name(), TimeLimit.rounded(settings.drainTimeout()), setting, advice));
+          "%s still has running transactions after %s%s%s: run this again when they have ended%s"
+              .formatted(
+                  name(), TimeLimit.rounded(settings.drainTimeout()), setting, oldest, advice));
     }
     require(result, "PAUSE");
+  }
+
+  /** To explain a wait: the oldest first, and none if it does not answer. */
+  List<OpenTransaction> transactions(Duration timeout) throws InterruptedException {
+    ConsoleTables shown = new ConsoleTables(console(OpenTransaction.QUESTION, timeout).output());
+    return OpenTransaction.of(shown, server).stream()
+        .filter(one -> isOurs(one.database()))
+        .toList();
   }
 
   static String mayFail(String commands) {

@@ -1,34 +1,41 @@
 package io.ec2cluster.postgres.internal.pooler;
 
-import com.google.common.base.Splitter;
-import com.google.common.collect.Iterables;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
-/** A row of SHOW POOLS: the connections of one user to one database. */
-record Pool(String database, String user, boolean hasWaitingClients) {
-  /**
-   * Those with a client or a server connection. The columns differ by version, so the first line
-   * names them.
-   */
-  static List<Pool> inUse(String table) {
-    List<List<String>> rows = table.lines().map(Splitter.on('|')::splitToList).toList();
-    List<Pool> pools = new ArrayList<>();
-    for (List<String> row : Iterables.skip(rows, 1)) {
-      List<String> names = rows.get(0);
-      // A user's name may contain the separator.
-      int shift = row.size() - names.size();
-      Predicate<String> has = name -> !row.get(names.indexOf(name) + shift).equals("0");
-      if (shift >= 0
-          && !row.get(0).equals(AccessRule.CONSOLE)
-          && Stream.of("cl_active", "cl_waiting", "sv_idle", "sv_used").anyMatch(has)) {
-        pools.add(
-            new Pool(
-                row.get(0), String.join("|", row.subList(1, 2 + shift)), has.test("cl_waiting")));
-      }
-    }
-    return pools;
+/**
+ * A row of SHOW POOLS: the connections of one user to one database.
+ *
+ * @param busy the connections to the server that are in use, or being opened or reset
+ * @param idle the others
+ * @param waiting how many clients wait for one
+ */
+record Pool(String database, String user, int busy, int idle, int waiting, Duration longestWait) {
+  /** Those with a client or a connection to the server. */
+  static List<Pool> inUse(List<ConsoleTables.Row> rows) {
+    return rows.stream()
+        .filter(row -> !row.text("database").equals(AccessRule.CONSOLE))
+        .filter(row -> row.number("cl_active") + of(row).demand() > 0)
+        .map(Pool::of)
+        .toList();
+  }
+
+  private static Pool of(ConsoleTables.Row row) {
+    return new Pool(
+        row.text("database"),
+        row.text("user"),
+        row.number("sv_active", "sv_active_cancel", "sv_being_canceled", "sv_tested", "sv_login"),
+        row.number("sv_idle", "sv_used"),
+        row.number("cl_waiting"),
+        Duration.ofSeconds(row.number("maxwait")));
+  }
+
+  int connections() {
+    return busy + idle;
+  }
+
+  /** With so many connections, no client would wait. */
+  int demand() {
+    return connections() + waiting;
   }
 }

@@ -8,6 +8,7 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -58,10 +59,15 @@ record PooledConnection(
 
   /** False if the time cannot be read. */
   boolean wasOpenedBefore(Instant moment) {
+    return time(opened).filter(time -> time.isBefore(moment)).isPresent();
+  }
+
+  /** A time as the console shows it. */
+  static Optional<Instant> time(String shown) {
     try {
-      return TIME.parse(opened, Instant::from).isBefore(moment);
+      return Optional.of(TIME.parse(shown, Instant::from));
     } catch (DateTimeParseException unknownZone) {
-      return false;
+      return Optional.empty();
     }
   }
 

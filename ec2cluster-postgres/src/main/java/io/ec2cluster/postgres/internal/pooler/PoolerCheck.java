@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /** Finds what keeps the clients of a member's built-in PgBouncer from the primary. */
 final class PoolerCheck {
-  private static final String SEE_AGENT = "see that its agent runs, and the agent's log";
+  static final String SEE_AGENT = "see that its agent runs, and the agent's log";
 
   /** Several rounds of an agent. */
   private static final Duration CATCHING_UP = Duration.ofSeconds(5);
@@ -42,26 +42,36 @@ final class PoolerCheck {
   }
 
   List<Finding> of(Member member, Optional<Member> primary) throws InterruptedException {
-    String pooler = "the pooler of " + member.instanceId();
+    String name = "the pooler of " + member.instanceId();
+    BuiltInPgBouncer pooler = BuiltInPgBouncer.ofMember(server, member.host());
+    List<Finding> found = new ArrayList<>();
     try {
-      Optional<String> fault = BuiltInPgBouncer.ofMember(server, member.host()).fault(primary);
+      Optional<Finding> fault = pooler.fault(name, primary);
       if (fault.isPresent()) {
-        return List.of(Finding.problem(pooler + " " + fault.get(), SEE_AGENT));
+        return List.of(fault.get());
       }
-      return primary.isPresent() ? rules(member, primary.get()) : List.of();
+      PoolerLoad load = pooler.load();
+      load.clientLimit(name).ifPresent(found::add);
+      Optional<Pool> slowest = load.slowest();
+      if (slowest.isPresent()) {
+        List<OpenTransaction> open = pooler.transactions(PgBouncer.TIMEOUT);
+        found.add(load.waiting(name, slowest.get(), open, server.settings().poolerSize()));
+      }
+      if (primary.isPresent()) {
+        found.addAll(rules(pooler, PoolerLabel.find(load.settings()), member, primary.get()));
+      }
     } catch (SQLException | EnvironmentException | UsageException unknown) {
-      return List.of(
+      found.add(
           Finding.notChecked(
-              "whether %s works is not known: %s".formatted(pooler, unknown.getMessage())));
+              "whether %s works is not known: %s".formatted(name, unknown.getMessage())));
     }
+    return found;
   }
 
-  private List<Finding> rules(Member member, Member primary)
+  /** The label is read before the primary is asked, so that it cannot be the newer one. */
+  private List<Finding> rules(
+      BuiltInPgBouncer pooler, Optional<PoolerLabel> label, Member member, Member primary)
       throws SQLException, InterruptedException {
-
-    BuiltInPgBouncer pooler = BuiltInPgBouncer.ofMember(server, member.host());
-    // Before the primary is asked, so that the label cannot be the newer one.
-    Optional<PoolerLabel> label = pooler.findLabel();
     Reading reading = read(primary, label, lastFailure);
     Optional<PoolerAccessQuery.State> state = reading.state();
     PoolerAccess access = reading.access();
@@ -74,7 +84,6 @@ final class PoolerCheck {
                     .formatted(member.instanceId()),
                 SEE_AGENT));
       }
-      shortage(pooler, member, label.get().size()).ifPresent(found::add);
     }
     source(member).flatMap(address -> refusal(access, member, address)).ifPresent(found::add);
     if (member.instanceId().equals(primary.instanceId()) && !access.stricterLines().isEmpty()) {
@@ -131,27 +140,11 @@ final class PoolerCheck {
     TimeLimit limit = TimeLimit.of(server.context().time(), CATCHING_UP, "");
     while (!limit.isOver()) {
       server.context().time().sleep(POLL);
-      if (!pooler.findLabel().equals(Optional.of(label))) {
+      if (!pooler.findLabel().map(PoolerLabel::source).equals(Optional.of(label.source()))) {
         return false;
       }
     }
     return true;
-  }
-
-  private Optional<Finding> shortage(BuiltInPgBouncer pooler, Member member, int size)
-      throws InterruptedException {
-    if (size >= server.settings().poolerSize()) {
-      return Optional.empty();
-    }
-    return pooler.pools().stream()
-        .filter(Pool::hasWaitingClients)
-        .findFirst()
-        .map(
-            pool ->
-                Finding.warning(
-                    "clients of the user '%s' in the database '%s' wait at the pooler of %s, because the primary has room for only %s connections in each pool"
-                        .formatted(pool.user(), pool.database(), member.instanceId(), size),
-                    "raise max_connections"));
   }
 
   /** Connections to any loopback address come from the first one. */

@@ -10,11 +10,14 @@ import io.ec2cluster.spi.Reply;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The settings of the built-in PgBouncer (PgBouncer's documentation, "Configuration"). */
 final class PoolerConfig {
   static final String POOL_SIZE = "default_pool_size";
+  static final String MOST_CLIENTS = "max_client_conn";
+  static final int CLIENTS = 10_000;
 
   /** 1.21 has them too, but does not notice that DISCARD ALL drops them (PgBouncer's changelog). */
   static final int FIRST_WITH_PREPARED_STATEMENTS = 1022;
@@ -23,10 +26,10 @@ final class PoolerConfig {
 
   /**
    * After a refused login PgBouncer turns all clients away until it tries again, by default for 15
-   * s. Some drivers send extra_float_digits, whose default is exact from Postgres 12 on. After a
-   * burst, idle connections would keep the server full for ten minutes. Without the reset after
-   * each transaction, the next client would inherit the session's settings, role, temporary tables,
-   * cursors and locks.
+   * s. Some drivers send extra_float_digits, whose default is exact from Postgres 12 on. Without
+   * the reset after each transaction, the next client would inherit the session's settings, role,
+   * temporary tables, cursors and locks, and prepared statements that a change of a table has made
+   * unusable.
    */
   private static final String FIXED =
       """
@@ -34,11 +37,9 @@ final class PoolerConfig {
       server_reset_query = DISCARD ALL
       server_reset_query_always = 1
       auth_type = hba
-      max_client_conn = 10000
       listen_backlog = 1024
       server_connect_timeout = 5
       server_login_retry = 0.2
-      server_idle_timeout = 30
       ignore_startup_parameters = extra_float_digits
       tcp_keepidle = 60
       tcp_keepintvl = 10
@@ -76,6 +77,7 @@ final class PoolerConfig {
   String main(int version) {
     return atStart()
         + FIXED
+        + line(MOST_CLIENTS, CLIENTS)
         + line(POOL_SIZE, server.settings().poolerSize())
         + (version >= FIRST_WITH_PREPARED_STATEMENTS ? line("max_prepared_statements", 200) : "")
         + line("admin_users", String.join(",", server.login().roles()))
@@ -92,8 +94,10 @@ final class PoolerConfig {
   }
 
   /** The settings that change while it runs. They override those of {@link #main}. */
-  static String of(PoolerLabel label) {
-    return line(POOL_SIZE, label.size()) + line(PoolerLabel.SETTING, label.text());
+  static String of(PoolerLabel label, PoolLimits limits) {
+    StringBuilder text = new StringBuilder(line(POOL_SIZE, label.size()));
+    new TreeMap<>(limits.settings()).forEach((name, value) -> text.append(line(name, value)));
+    return text + line(PoolerLabel.SETTING, label.text());
   }
 
   /** TLS as this node's server has it; empty while that does not answer. */

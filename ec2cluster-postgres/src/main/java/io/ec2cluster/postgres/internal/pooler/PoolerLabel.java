@@ -1,7 +1,6 @@
 package io.ec2cluster.postgres.internal.pooler;
 
 import com.google.common.hash.Hashing;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,8 +39,8 @@ record PoolerLabel(int size, Source source) {
   }
 
   /** The label among PgBouncer's settings, if it has one. */
-  static Optional<PoolerLabel> find(Map<String, String> settings) {
-    return Optional.of(TEXT.matcher(settings.getOrDefault(SETTING, "")))
+  static Optional<PoolerLabel> find(ConsoleTables.Row settings) {
+    return Optional.of(TEXT.matcher(settings.text(SETTING)))
         .filter(Matcher::matches)
         .map(
             found ->

@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.os.process.Proc;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
 import java.nio.file.Files;
@@ -23,6 +24,11 @@ final class PoolerProcess {
 
   /** The first one that reloads its TLS settings (PgBouncer's changelog). */
   private static final int OLDEST = 1016;
+
+  private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d{1,9}) ");
+
+  /** For its own files, its console, and the clients that it is turning away. */
+  private static final int OTHER_FILES = 100;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL = Duration.ofMillis(50);
@@ -72,9 +78,38 @@ final class PoolerProcess {
 
   /** After a boot the number in the file may be that of another process. */
   Optional<ProcessHandle> find() {
-    return Optional.ofNullable(Longs.tryParse(files.read(PoolerFiles.PID).strip()))
-        .flatMap(ProcessHandle::of)
-        .filter(process -> process.info().commandLine().orElse("").endsWith(configuration()));
+    return storedPid().filter(this::isPooler).flatMap(ProcessHandle::of);
+  }
+
+  private Optional<Long> storedPid() {
+    return Optional.ofNullable(Longs.tryParse(files.read(PoolerFiles.PID).strip()));
+  }
+
+  private boolean isPooler(long pid) {
+    return Proc.read(pid, "cmdline")
+        .replace("\0--daemon\0", "\0")
+        .endsWith("pgbouncer\0" + configuration() + "\0");
+  }
+
+  /**
+   * PgBouncer does not start while its pid file names any process, or none (main.c, check_pidfile).
+   * It replaces the file of one that has ended, which systemd may have it do at this very moment.
+   */
+  private boolean isLockedOut() {
+    return storedPid()
+        .map(pid -> !Proc.read(pid, "stat").isEmpty() && !isPooler(pid))
+        .orElseGet(() -> files.exists(PoolerFiles.PID));
+  }
+
+  /**
+   * How many clients its limit of open files allows. Beyond that limit it would accept nobody, not
+   * even at its console, and could open no connection to the server (pooler.c, pool_accept).
+   */
+  int mostClients(int serverConnections) {
+    Matcher limit =
+        OPEN_FILES.matcher(find().map(one -> Proc.read(one.pid(), "limits")).orElse(""));
+    int most = limit.find() ? Integer.parseInt(limit.group(1)) : Integer.MAX_VALUE;
+    return most - Math.min(most / 2, serverConnections + OTHER_FILES);
   }
 
   private String configuration() {
@@ -82,8 +117,10 @@ final class PoolerProcess {
   }
 
   void start() throws InterruptedException {
-    if (!files.hasUnit()) {
+    if (!files.hasUnit() || isLockedOut()) {
       files.delete(PoolerFiles.PID);
+    }
+    if (!files.hasUnit()) {
       server
           .programs()
           .require(

@@ -40,7 +40,12 @@ final class PoolerUpkeep implements AutoCloseable {
   private Optional<Settled> settled = Optional.empty();
 
   /** What the last update has begun with, if it has left nothing to do. */
-  private record Settled(List<String> activity, Instant entries, long pid, TimeLimit rest) {}
+  private record Settled(
+      List<String> activity,
+      Instant entries,
+      long pid,
+      AccessWatch.Reading reading,
+      TimeLimit rest) {}
 
   PoolerUpkeep(Server server) {
     this.server = server;
@@ -68,15 +73,24 @@ final class PoolerUpkeep implements AutoCloseable {
     Instant entries = files.changed();
     if (activity.isPresent()
         && settled.filter(last -> isCurrent(last, activity.get(), entries)).isPresent()) {
+      // Clients begin to wait without any change on the primary.
+      if (!sizing.isUnused()) {
+        resize(settled.orElseThrow().reading(), primary.orElseThrow());
+      }
       return;
     }
     settled = Optional.empty();
-    if (update(primary) && activity.isPresent()) {
+    Optional<AccessWatch.Reading> reading = update(primary);
+    if (reading.isPresent() && activity.isPresent()) {
       TimeLimit rest =
           TimeLimit.of(
               server.context().time(), IDLE.multipliedBy(sizing.isUnused() ? UNUSED : 1), "");
       settled =
-          process.find().map(running -> new Settled(activity.get(), entries, running.pid(), rest));
+          process
+              .find()
+              .map(
+                  running ->
+                      new Settled(activity.get(), entries, running.pid(), reading.get(), rest));
     }
   }
 
@@ -88,17 +102,18 @@ final class PoolerUpkeep implements AutoCloseable {
   }
 
   /**
-   * Returns whether all was up to date. The file for TLS exists from when this node's server first
-   * answers until the node leaves.
+   * Returns the primary's reading if all was up to date. The file for TLS exists from when this
+   * node's server first answers until the node leaves.
    */
-  private boolean update(Optional<Member> primary) throws InterruptedException {
+  private Optional<AccessWatch.Reading> update(Optional<Member> primary)
+      throws InterruptedException {
     Optional<String> tls = config.tls();
     // Another sslmode waits for a login with it, or a mere edit could cut all clients off.
     tls.filter(text -> PoolerConfig.keepsSslmode(files.read(PoolerFiles.TLS), text))
         .ifPresent(text -> files.update(PoolerFiles.TLS, text));
     if (!files.exists(PoolerFiles.TLS)) {
       watch.close();
-      return false;
+      return Optional.empty();
     }
     Optional<AccessWatch.Reading> reading;
     try {
@@ -119,15 +134,16 @@ final class PoolerUpkeep implements AutoCloseable {
       PoolerAccess access = reading.get().access();
       reconnect(files.leadsTo(primary.orElseThrow()) ? access.closed() : Set.of());
       if (!files.exists(PoolerFiles.UNREAD)) {
-        sizing.apply(reading.get());
+        resize(reading.get(), primary.orElseThrow());
       }
       keys.renew(access);
     }
-    return tls.isPresent()
-        && reading.isPresent()
-        && !changed
-        && !files.exists(PoolerFiles.UNREAD)
-        && keys.isDone();
+    return reading.filter(
+        any -> tls.isPresent() && !changed && !files.exists(PoolerFiles.UNREAD) && keys.isDone());
+  }
+
+  private void resize(AccessWatch.Reading reading, Member primary) throws InterruptedException {
+    sizing.apply(reading, !files.leadsTo(primary));
   }
 
   /**
