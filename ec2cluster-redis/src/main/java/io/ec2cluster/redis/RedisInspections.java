@@ -1,6 +1,5 @@
 package io.ec2cluster.redis;
 
-import io.ec2cluster.redis.internal.server.ClientGate;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.config.DataSize;
@@ -14,6 +13,7 @@ import io.ec2cluster.redis.internal.connection.TlsInspection;
 import io.ec2cluster.redis.internal.format.RedisLayout;
 import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
+import io.ec2cluster.redis.internal.server.ClientGate;
 import io.ec2cluster.redis.internal.server.ClusterCertificate;
 import io.ec2cluster.redis.internal.server.PasswordGuard;
 import io.ec2cluster.redis.internal.server.ProgramSearch;

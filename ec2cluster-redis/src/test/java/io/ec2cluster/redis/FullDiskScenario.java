@@ -1,15 +1,13 @@
 package io.ec2cluster.redis;
 
-import io.ec2cluster.role.RestartOptions;
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Report;
 import io.ec2cluster.redis.RedisTestCluster.Node;
+import io.ec2cluster.role.RestartOptions;
 import io.ec2cluster.role.Role;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.util.concurrent.CompletableFuture;
 
 /** Nodes whose disk is full, in a process that may mount small ones: {@link RedisFullDiskIT}. */
 final class FullDiskScenario {
@@ -72,7 +70,9 @@ final class FullDiskScenario {
         cluster.ask(primary, "SET", "key", "value");
         disk.fill();
 
-        Report report = expect(cluster.run(primary, "restart", new RestartOptions(false, false, false)), FAILED);
+        Report report =
+            expect(
+                cluster.run(primary, "restart", new RestartOptions(false, false, false)), FAILED);
 
         assertThat(report.message()).contains("cannot be stopped", "No space left on device");
         // It was never told to save by itself: writes are not stopped
@@ -80,7 +80,7 @@ final class FullDiskScenario {
         cluster.assertReplicates(primary, replica);
         assertThat(cluster.primaryAddress()).contains(primary.address());
         // A handover saves nothing.
- expect(cluster.handover(primary, replica), 0);
+        expect(cluster.handover(primary, replica), 0);
         cluster.assertReplicates(replica, primary);
       } finally {
         cluster.killAt(primary.data());

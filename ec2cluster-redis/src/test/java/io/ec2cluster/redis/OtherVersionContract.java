@@ -42,7 +42,7 @@ abstract class OtherVersionContract {
     Path program = program();
     first = cluster.node(11, settings -> settings.program(program));
     // Snapshots only, so that both kinds of files are covered.
- second = cluster.node(12, settings -> settings.program(program).settings(SNAPSHOTS));
+    second = cluster.node(12, settings -> settings.program(program).settings(SNAPSHOTS));
     newer = newer(program);
   }
 
@@ -73,7 +73,7 @@ abstract class OtherVersionContract {
 
       writers.finish().assertOnePrimary().assertNothingLost(second);
     }
- expect(cluster.poolCheck(newer), 0);
+    expect(cluster.poolCheck(newer), 0);
     cluster.assertReplicates(second, first, newer);
     try (KeyWriters writers = new KeyWriters(cluster, all)) {
       expect(cluster.handover(second, newer), 0);

@@ -1,6 +1,5 @@
 package io.ec2cluster.redis;
 
-import io.ec2cluster.role.RestartOptions;
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +17,7 @@ import io.ec2cluster.redis.internal.server.MoveAside;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.LeaseReleaseOptions;
 import io.ec2cluster.role.PoolLeaveOptions;
+import io.ec2cluster.role.RestartOptions;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.testing.FakeOperationContext;
@@ -352,7 +352,9 @@ class RedisCrashIT {
     writeBeyondTheSnapshot(primary, replica);
     cluster.ask(primary, "CONFIG", "SET", "rdb-key-save-delay", "20000000");
     ProcessHandle server = cluster.server(primary);
-    CompletableFuture<Report> restart = CompletableFuture.supplyAsync(() -> cluster.run(primary, "restart", new RestartOptions(false, false, false)));
+    CompletableFuture<Report> restart =
+        CompletableFuture.supplyAsync(
+            () -> cluster.run(primary, "restart", new RestartOptions(false, false, false)));
     while (!Files.exists(primary.data().resolve("temp-" + server.pid() + ".rdb"))) {
       assertThat(restart).isNotDone();
       RedisTestCluster.pause();
@@ -361,7 +363,7 @@ class RedisCrashIT {
     cluster.kill(primary);
 
     assertThat(restart.join().toString()).contains("older than its replicas'");
-    
+
     assertThat(cluster.isRunning(primary)).isFalse();
     assertThat(cluster.ask(replica, "DBSIZE")).isEqualTo("2");
   }

@@ -1,21 +1,21 @@
 package io.ec2cluster.redis;
 
-import java.util.Optional;
-import io.ec2cluster.role.LeaveOptions;
-import io.ec2cluster.doctor.Finding;
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.Report;
+import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.server.Server;
 import io.ec2cluster.redis.internal.server.WriteQuorum;
+import io.ec2cluster.role.LeaveOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -83,7 +83,7 @@ class RedisHandoverIT {
     assertThat(cluster.admitsClients(first)).isFalse();
     assertThat(cluster.readerAddresses()).containsExactly(second.address());
     assertThat(cluster.problems(second)).isEmpty();
- assertThat(cluster.verdict(first, "port")).isEqualTo(Finding.Verdict.OK);
+    assertThat(cluster.verdict(first, "port")).isEqualTo(Finding.Verdict.OK);
 
     cluster.skip(DNS_SETTLED);
     expect(cluster.poolCheck(first), 0);

@@ -1,12 +1,11 @@
 package io.ec2cluster.redis;
 
-import io.ec2cluster.config.NoSettings;
-import java.util.Map;
 import static io.ec2cluster.redis.RedisTestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.redis.RedisTestCluster.Node;
 import io.ec2cluster.redis.internal.format.RdbHeader;
 import io.ec2cluster.redis.internal.format.ShutdownRecord;
@@ -20,6 +19,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,9 +158,11 @@ class RedisMatrixIT {
   /** What is acknowledged after the position was read would be missed by whoever is promoted. */
   @Test
   void stopAcknowledgesNothingBeyondThePositionThatItWritesDown() {
-    Node snapshots = cluster.again(first, settings -> settings.settings(Map.of("appendonly", "no")));
-expect(cluster.run(snapshots, "reload", new NoSettings()), 0);
-Server server = cluster.server(snapshots, Files::isWritable); List<KeyWriter> writers = new ArrayList<>();
+    Node snapshots =
+        cluster.again(first, settings -> settings.settings(Map.of("appendonly", "no")));
+    expect(cluster.run(snapshots, "reload", new NoSettings()), 0);
+    Server server = cluster.server(snapshots, Files::isWritable);
+    List<KeyWriter> writers = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       writers.add(KeyWriter.restless("restless" + i, first.address(), cluster.port()));
     }

@@ -53,11 +53,11 @@ class RedisUsersIT {
     cluster.ask(first, "CONFIG", "REWRITE");
 
     expect(cluster.handover(first, second), 0);
- cluster.skip(Duration.ofMinutes(3));
- cluster.stop(first);
- expect(cluster.init(first), 0);
+    cluster.skip(Duration.ofMinutes(3));
+    cluster.stop(first);
+    expect(cluster.init(first), 0);
 
- assertThat(asApp(first, "GET a")).isEqualTo("1");
+    assertThat(asApp(first, "GET a")).isEqualTo("1");
     for (String allowed : List.of("SET b 1", "INFO", "ROLE", "WAIT 1 1", "CLIENT SETNAME x")) {
       assertThat(asApp(second, allowed)).as(allowed).doesNotContain("NOPERM", "WRONGPASS");
     }

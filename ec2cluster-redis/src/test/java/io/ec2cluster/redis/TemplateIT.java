@@ -1,13 +1,13 @@
 package io.ec2cluster.redis;
 
-import io.ec2cluster.redis.internal.connection.SidePort;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.SharedKey;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import io.ec2cluster.testing.contract.GroupTemplateContract;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
 /** The template of the documentation. */
@@ -29,7 +29,11 @@ class TemplateIT extends GroupTemplateContract {
   }
 
   @Override
-  protected List<String> memberPorts() { return Stream.concat(super.memberPorts().stream(), Stream.of(String.valueOf(SidePort.of(port())))).toList(); }
+  protected List<String> memberPorts() {
+    return Stream.concat(
+            super.memberPorts().stream(), Stream.of(String.valueOf(SidePort.of(port()))))
+        .toList();
+  }
 
   @Override
   protected Class<? extends Record> section() {

@@ -4,8 +4,8 @@ import static io.ec2cluster.internal.agent.TwoNodes.standing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
-import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.role.PoolLeaveOptions;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Follower;

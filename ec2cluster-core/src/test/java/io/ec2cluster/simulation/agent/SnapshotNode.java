@@ -1,9 +1,9 @@
 package io.ec2cluster.simulation.agent;
 
-import io.ec2cluster.internal.primary.steps.RoleSteps;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleState;
 import io.ec2cluster.role.OwnerLife;
@@ -99,8 +99,8 @@ class SnapshotNode extends ModelNode {
   @Override
   public List<Step> stopWrites() {
     // Faults name this step, whatever the engine.
-Step demotion = step("stop the server", () -> !server.runs(), step -> server.demote());
-return RoleSteps.before(List.of(demotion), () -> server.demotedOnDisk = true);
+    Step demotion = step("stop the server", () -> !server.runs(), step -> server.demote());
+    return RoleSteps.before(List.of(demotion), () -> server.demotedOnDisk = true);
   }
 
   @Override

@@ -167,7 +167,8 @@ public abstract class GroupTemplateContract {
       String from = "//ipPermissions/item[%s='%s']/";
       assertThat(all(opened, "//ipPermissions/item/" + end))
           .hasSameElementsAs(
-              Stream.concat(clientPorts().stream().map(String::valueOf), memberPorts().stream()).toList());
+              Stream.concat(clientPorts().stream().map(String::valueOf), memberPorts().stream())
+                  .toList());
       for (int port : clientPorts()) {
         assertThat(all(opened, from.formatted(end, port) + "groups/item/groupId"))
             .containsExactly(members);
@@ -175,10 +176,17 @@ public abstract class GroupTemplateContract {
             .containsExactly("10.0.0.0/8");
       }
       for (String port : memberPorts()) {
- assertThat(all(opened, from.formatted(end, port) + "groups/item/groupId")).containsExactly(members); assertThat(all(opened, from.formatted(end, port) + "ipRanges/item/cidrIp")).isEmpty(); } } }
+        assertThat(all(opened, from.formatted(end, port) + "groups/item/groupId"))
+            .containsExactly(members);
+        assertThat(all(opened, from.formatted(end, port) + "ipRanges/item/cidrIp")).isEmpty();
+      }
+    }
+  }
 
   /** The ports that clients do not reach. */
-  protected List<String> memberPorts() { return List.of(AGENT); }
+  protected List<String> memberPorts() {
+    return List.of(AGENT);
+  }
 
   @Test
   void peerReachesThePortAndTheAgents() throws IOException, InterruptedException {

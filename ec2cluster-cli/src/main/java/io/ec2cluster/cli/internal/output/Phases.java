@@ -56,7 +56,8 @@ final class Phases {
             "stop the server",
             "pause the clients",
             "stop postgres",
-            "stop redis", "demote redis",
+            "stop redis",
+            "demote redis",
             "run script.stop");
     Phase publish =
         phase("publish this node in DNS", "publish the primary name", "join the replica pool");

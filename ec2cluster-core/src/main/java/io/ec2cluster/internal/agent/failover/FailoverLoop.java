@@ -148,7 +148,8 @@ public final class FailoverLoop {
             writeLease::reinstate,
             this::isPredecessor,
             log);
-    this.primary = new PrimaryFailureDetector(engine, samples, promotion, record::isResumed, ttl, log);
+    this.primary =
+        new PrimaryFailureDetector(engine, samples, promotion, record::isResumed, ttl, log);
     this.awaited = new SynchronousReplicas(engine, samples, members, promotion, log);
     this.notes = new TakeoverRecorder(context);
     this.plannedStop = new StopNote(context);

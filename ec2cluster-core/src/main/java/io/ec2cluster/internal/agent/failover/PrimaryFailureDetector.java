@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Tells the protocol whether this node's server has failed, by samples and without waiting for it. */
+/**
+ * Tells the protocol whether this node's server has failed, by samples and without waiting for it.
+ */
 final class PrimaryFailureDetector implements PrimaryEngine {
   /**
    * How long a crash is tolerated. The init system may restart a server that has crashed, which

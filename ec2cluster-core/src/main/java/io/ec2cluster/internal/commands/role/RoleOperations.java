@@ -382,8 +382,17 @@ public final class RoleOperations {
             local.node(),
             Machine.current(),
             options,
-            afterwards -> handover(local, HandoverOptions.plain(),
- (plan, steps, replica) -> afterwards.add(plan.steps(engine.restartsInHandover() ? List.of() : local.node().stop()), steps, replica)).planToLeave())
+            afterwards ->
+                handover(
+                        local,
+                        HandoverOptions.plain(),
+                        (plan, steps, replica) ->
+                            afterwards.add(
+                                plan.steps(
+                                    engine.restartsInHandover() ? List.of() : local.node().stop()),
+                                steps,
+                                replica))
+                    .planToLeave())
         .plan(view -> Membership.self(context, engine, () -> view).isPresent());
   }
 

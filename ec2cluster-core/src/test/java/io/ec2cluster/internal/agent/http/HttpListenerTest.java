@@ -455,9 +455,11 @@ class HttpListenerTest {
     see(Role.REPLICA);
   }
 
-  private void see(Role role) { see(role, false); }
+  private void see(Role role) {
+    see(role, false);
+  }
 
-private void see(Role role, boolean closed) {
+  private void see(Role role, boolean closed) {
     Probe probe =
         new Probe(
             Running.YES,

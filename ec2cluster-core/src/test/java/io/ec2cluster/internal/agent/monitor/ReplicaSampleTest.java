@@ -35,7 +35,8 @@ class ReplicaSampleTest {
   void onlyWhatAReplicaHasNotReceivedKeepsItFromTakingOver() {
     OptionalLong applied = OptionalLong.of(900);
     Follower hasAll =
-        new Follower("i-2", true, "streaming", false, applied, Optional.empty(), OptionalLong.of(0));
+        new Follower(
+            "i-2", true, "streaming", false, applied, Optional.empty(), OptionalLong.of(0));
 
     ReplicaSample replicas = of(hasAll, follower("i-3", false, 900));
 
