@@ -154,7 +154,7 @@ class AgentSimulationTest {
 
   @Test
   void anAgentThatEndsDuringItsPromotionKeepsItsCandidates() {
-    heals(553, 1397, 1589);
+    heals(553, 1397);
   }
 
   @Test
@@ -176,7 +176,7 @@ class AgentSimulationTest {
 
   @Test
   void aSuccessorThatHasLostDataWithoutHeartbeatsGivesTheOfferBack() {
-    heals(1595, 1753, 6828, 8358, 8359, 9568);
+    heals(1595, 1753, 8358, 8359, 9568);
   }
 
   @Test

@@ -16,11 +16,11 @@ import java.util.Optional;
  * @param kept the time of its data, if it has kept that aside
  */
 record ReplicaData(Member member, ServerInfo info, Optional<Instant> kept) {
-  /** Empty if it does not answer, or loads its data. */
+  /** Empty if it does not answer, loads its data, or is demoted and so counts as stopped. */
   static Optional<ReplicaData> ask(Server server, Member member) {
     try (ServerConnection connection = server.open(member.host(), member.port())) {
       ServerInfo info = connection.info();
-      return info.isLoading()
+      return info.isLoading() || info.followsNobody()
           ? Optional.empty()
           : Optional.of(new ReplicaData(member, info, kept(connection, info)));
     } catch (ServerException unanswered) {

@@ -122,7 +122,11 @@ public final class WriteQuorum {
     }
   }
 
-  private boolean lacks(long replicas) {
+  /** A server that starts takes the setting from its files. */
+void forget() {
+ if (isSuspended()) { server.deleteState(note); } }
+
+private boolean lacks(long replicas) {
     return server.query(ServerConnection::info).replicas().stream()
             .filter(ServerInfo.Replica::isOnline)
             .count()
