@@ -12,8 +12,8 @@ import io.ec2cluster.internal.os.text.Durations;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.ClusterDissolution;
 import io.ec2cluster.internal.primary.election.Leader;
-import io.ec2cluster.internal.primary.pool.PoolLeaveTime;
 import io.ec2cluster.internal.primary.pool.ReaderPool;
+import io.ec2cluster.internal.primary.pool.ReplicaDnsDrain;
 import io.ec2cluster.internal.primary.steps.EnginePresence;
 import io.ec2cluster.internal.primary.steps.ManualPoolExclusion;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
@@ -28,7 +28,6 @@ import io.ec2cluster.role.LeaveOptions;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.InstanceState;
@@ -202,8 +201,8 @@ final class LeavePlan {
     Duration cached =
         view.of(self)
             .map(RecordSet::ttl)
-            .map(new PoolLeaveTime(context)::afterRemoval)
-            .orElseGet(() -> new PoolLeaveTime(context).cached(context.names().replicaTtl()));
+            .map(new ReplicaDnsDrain(context)::afterRemoval)
+            .orElseGet(() -> new ReplicaDnsDrain(context).cached(context.names().replicaTtl()));
     plan.step(readersGone(Comparators.min(cached, options.deadline().orElse(cached))));
   }
 
@@ -227,11 +226,7 @@ final class LeavePlan {
             wait.isZero()
                 ? "No resolver knows this replica: nothing to wait for"
                 : "Wait " + Durations.round(wait) + " until no client finds this replica")
-        .check(
-            step ->
-                wait.isZero() || node.probe().running() == Probe.Running.NO
-                    ? Check.State.DONE
-                    : Check.State.NEEDED)
+        .doneIf(() -> wait.isZero() || node.probe().running() == Probe.Running.NO)
         .action(
             step -> {
               long end = step.time().nanos() + wait.toNanos();
@@ -254,7 +249,7 @@ final class LeavePlan {
   private List<Step> drain(boolean wasPrimary) {
     Duration spreading =
         wasPrimary
-            ? new PoolLeaveTime(context).afterRemoval(context.names().primaryTtl())
+            ? new ReplicaDnsDrain(context).afterRemoval(context.names().primaryTtl())
             : Duration.ZERO;
     return node.managedPooler()
         .map(

@@ -21,8 +21,8 @@ import io.ec2cluster.dns.HostedZone;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
-import io.ec2cluster.internal.agent.monitor.MaxAges;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
+import io.ec2cluster.internal.agent.monitor.SampleMaxAges;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
@@ -45,8 +45,8 @@ import io.ec2cluster.internal.primary.failover.WriteLeaseFile;
 import io.ec2cluster.internal.primary.failover.WriteLeases;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.transfer.Promotion;
+import io.ec2cluster.internal.store.DnsMirrorSchedule;
 import io.ec2cluster.internal.store.ItemReader;
-import io.ec2cluster.internal.store.MirrorSchedule;
 import io.ec2cluster.internal.store.RoleStorage;
 import io.ec2cluster.internal.store.SharedBackEnd;
 import io.ec2cluster.internal.store.record.RoleRecord;
@@ -159,7 +159,7 @@ final class NodeInMemory {
                     backEnd,
                     inputs));
     sampler = new ServerSampler(engine, samples, time, log);
-    members = new MemberSampler(engine, samples, MaxAges.of(AgentSettings.defaults()), time);
+    members = new MemberSampler(engine, samples, SampleMaxAges.of(AgentSettings.defaults()), time);
     writeLease = WriteLeaseFile.of(engine.context());
     promotion =
         new TakeoverPromotion(engine, this::promote, () -> hasSuccessor, clock, writeLease, log);
@@ -208,7 +208,7 @@ final class NodeInMemory {
   private void moveToTable() {
     RoleStorage storage = RoleStorage.of(engine.context());
     // No thread is to copy the names behind a test's back.
-    MirrorSchedule unused = storage.schedule("i-1", () -> {});
+    DnsMirrorSchedule unused = storage.schedule("i-1", () -> {});
     Heartbeat first = Heartbeat.none().renewed(Set.of(), "first");
     storage
         .move()
