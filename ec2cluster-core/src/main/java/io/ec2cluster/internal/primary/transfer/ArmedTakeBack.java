@@ -68,7 +68,7 @@ final class ArmedTakeBack {
     // The command may have been interrupted between the offer and this.
     WriteFence.lift(WriteLeaseFile.of(context), WriteFence.Reason.HANDED_OVER);
     StateFile request = NodeFile.TAKE_BACK.of(context);
-    request.write(offer.nonce());
+    request.writeOrReport(offer.nonce(), context.progress()::note);
     try {
       AgentClient.own(context, engine).wake();
       TimeLimit limit = TimeLimit.of(context.time(), AGENT_TIMEOUT, "");
