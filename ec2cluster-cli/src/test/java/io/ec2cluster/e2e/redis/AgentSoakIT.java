@@ -223,7 +223,7 @@ class AgentSoakIT {
   /** Answers are right, and come from readings and tasks that succeed. */
   private void awaitRight() throws IOException {
     talk(primary).await("/primary", OK).await("/replica", NO);
-    talk(replica).await("/replica", OK).await("/primary", NO);
+    talk(replica).awaitFitReplica().await("/primary", NO);
     for (Node node : List.of(primary, replica)) {
       talk(node).await("/health", OK).await("/liveness", OK);
       talk(node).awaitGrowth(READINGS, DONE, 1).awaitGrowth(TASKS, DONE, 1);

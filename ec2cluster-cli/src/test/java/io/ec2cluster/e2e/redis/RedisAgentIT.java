@@ -53,7 +53,7 @@ class RedisAgentIT {
 
     nodes.run(first, "handover", "--to", second.id()).expect(0);
     talk(second).await("/primary", OK).await("/replica", NO);
-    talk(first).await("/replica", OK).await("/primary", NO);
+    talk(first).awaitFitReplica().await("/primary", NO);
 
     ProcessHandle server = nodes.server(second).orElseThrow();
     Signals.send("STOP", server);

@@ -63,7 +63,7 @@ class RedisBackupIT {
       nodes.run(first, "backup", "now").expect(0);
       nodes.awaitSuccess(second, "failover");
       nodes.run(first, "handover").expect(0);
-      new AgentHttpClient(first.address(), agentPort).await("/replica", OK);
+      new AgentHttpClient(first.address(), agentPort).awaitFitReplica();
       nodes.run(first, "backup", "verify").expect(0);
 
       nodes.run(second, "restore", "--to", time).expect(3);

@@ -132,7 +132,7 @@ class RedisFailoverIT {
       talk(second).await("/primary", OK);
       ToolRun back = nodes.start(first, command);
       if (command.equals("agent")) {
-        talk(first).await("/replica", OK);
+        talk(first).awaitFitReplica();
       } else {
         assertThat(back.await().expect(0).steps("done")).contains("wait for the turn to copy");
       }
@@ -158,7 +158,7 @@ class RedisFailoverIT {
       String unused = nodes.ask(first, "EVAL", "while true do end", "0");
 
       talk(second).await("/primary", OK);
-      talk(first).await("/replica", OK);
+      talk(first).awaitFitReplica();
       assertThat(nodes.awaitSuccess(first, "failover").output()).contains("\"cause\" : \"hung\"");
     }
   }
@@ -187,7 +187,7 @@ class RedisFailoverIT {
       talk(first).await("/primary", OK);
       assertThat(nodes.ask(first, "GET", "key")).isEqualTo("value");
       secondAgent = nodes.start(second, "agent");
-      talk(second).await("/replica", OK);
+      talk(second).awaitFitReplica();
       nodes.run(first, "pool", "check").expect(0);
       nodes.run(second, "pool", "leave", "--allow-empty").expect(0);
       nodes.die(first, firstAgent);
@@ -288,7 +288,7 @@ class RedisFailoverIT {
         agent.awaitOutput("is asked to take over");
         ToolRun unused = nodes.start(second, "agent");
         talk(second).await("/primary", OK);
-        talk(first).await("/replica", OK);
+        talk(first).awaitFitReplica();
         nodes.await(first, "key", "GET", "later");
       }
     }

@@ -45,7 +45,7 @@ class RedisHealingIT {
       crash(nodes, all);
 
       nodes.await(awaitPrimary(all.get(best)), keys, "DBSIZE");
-      talk(all.get(1 - best)).await("/replica", OK);
+      talk(all.get(1 - best)).awaitFitReplica();
       nodes.assertReplicates(all.get(best), List.of(all.get(1 - best)));
     }
   }

@@ -232,7 +232,7 @@ class RedisInterruptedTakeoverIT {
   private void assertServes(Node primary, String value, List<Node> replicas) {
     talk(primary).await("/primary", OK);
     assertThat(nodes.ask(primary, "GET", "key")).isEqualTo(value);
-    replicas.forEach(replica -> talk(replica).await("/replica", OK));
+    replicas.forEach(replica -> talk(replica).awaitFitReplica());
     nodes.assertReplicates(primary, replicas);
   }
 

@@ -63,7 +63,8 @@ class RedisLifeIT {
     nodes.assertReplicates(third, List.of(primary, next));
 
     nodes.run(third, "leave").expect(REFUSED);
-    nodes.run(next, "leave", "--deadline", "0s").expect(0);
+    // The other replica is a former primary too, and serves no readers yet.
+nodes.run(next, "leave", "--deadline", "0s", "--allow-empty").expect(0);
     assertThat(nodes.server(next)).isEmpty();
     nodes.run(primary, "leave", "--deadline", "0s", "--allow-empty").expect(0);
     nodes.run(third, "leave", "--last").expect(0);

@@ -1,5 +1,6 @@
 package io.ec2cluster.e2e.support;
 
+import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -39,12 +40,21 @@ public record AgentHttpClient(String address, int port) {
 
   /** Waits until a path has this answer. */
   public AgentHttpClient await(String path, int status) {
+    return await(path, status, answer -> answer.statusCode() == status);
+  }
+
+  /** Waits for a fit replica. A former Redis primary is one while it is still closed to clients. */
+  public AgentHttpClient awaitFitReplica() {
+    return await("/replica", 200, answer -> answer.statusCode() == 200 || answer.body().contains("admits no client"));
+  }
+
+  private AgentHttpClient await(String path, int status, Predicate<HttpResponse<String>> expected) {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     String found = "nothing yet";
     while (System.nanoTime() - end < 0) {
       try {
         HttpResponse<String> answer = get(path);
-        if (answer.statusCode() == status) {
+        if (expected.test(answer)) {
           return this;
         }
         found = answer.statusCode() + " " + answer.body();

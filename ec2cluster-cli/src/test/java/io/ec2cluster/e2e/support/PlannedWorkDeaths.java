@@ -102,7 +102,7 @@ public abstract class PlannedWorkDeaths<N extends LifecycleNodes.Member> {
     N primary = left.stream().filter(this::isPrimary).findFirst().orElseThrow();
     agents.add(nodes().start(all.get(dead), "agent"));
     for (N replica : allBut(primary)) {
-      talk(all.indexOf(replica)).await("/replica", 200);
+      talk(all.indexOf(replica)).awaitFitReplica();
     }
     nodes().assertReplicates(primary, allBut(primary));
     all.forEach(this::assertWritten);
