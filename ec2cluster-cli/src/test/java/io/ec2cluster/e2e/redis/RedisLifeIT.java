@@ -64,7 +64,7 @@ class RedisLifeIT {
 
     nodes.run(third, "leave").expect(REFUSED);
     // The other replica is a former primary too, and serves no readers yet.
-nodes.run(next, "leave", "--deadline", "0s", "--allow-empty").expect(0);
+    nodes.run(next, "leave", "--deadline", "0s", "--allow-empty").expect(0);
     assertThat(nodes.server(next)).isEmpty();
     nodes.run(primary, "leave", "--deadline", "0s", "--allow-empty").expect(0);
     nodes.run(third, "leave", "--last").expect(0);

@@ -1,6 +1,5 @@
 package io.ec2cluster.e2e.support;
 
-import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,7 +45,10 @@ public record AgentHttpClient(String address, int port) {
 
   /** Waits for a fit replica. A former Redis primary is one while it is still closed to clients. */
   public AgentHttpClient awaitFitReplica() {
-    return await("/replica", 200, answer -> answer.statusCode() == 200 || answer.body().contains("admits no client"));
+    return await(
+        "/replica",
+        200,
+        answer -> answer.statusCode() == 200 || answer.body().contains("admits no client"));
   }
 
   private AgentHttpClient await(String path, int status, Predicate<HttpResponse<String>> expected) {

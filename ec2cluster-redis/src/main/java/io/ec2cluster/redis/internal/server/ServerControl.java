@@ -59,7 +59,7 @@ public final class ServerControl {
     }
     new MissingData(server).beforeStart();
     server.demotion().forget();
- new WriteQuorum(server).forget();
+    new WriteQuorum(server).forget();
     long zeros = server.lastRun().hasCrashed() ? ZeroTail.remove(server.lastPersistence()) : 0;
     if (zeros > 0) {
       step.note("removed %d zero bytes from the end of the append-only file".formatted(zeros));

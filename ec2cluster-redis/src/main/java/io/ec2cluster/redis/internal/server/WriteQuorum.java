@@ -123,10 +123,13 @@ public final class WriteQuorum {
   }
 
   /** A server that starts takes the setting from its files. */
-void forget() {
- if (isSuspended()) { server.deleteState(note); } }
+  void forget() {
+    if (isSuspended()) {
+      server.deleteState(note);
+    }
+  }
 
-private boolean lacks(long replicas) {
+  private boolean lacks(long replicas) {
     return server.query(ServerConnection::info).replicas().stream()
             .filter(ServerInfo.Replica::isOnline)
             .count()
