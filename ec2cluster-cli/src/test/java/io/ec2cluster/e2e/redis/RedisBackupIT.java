@@ -38,7 +38,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("ci")
 @Timeout(240)
 class RedisBackupIT {
-  private static final int OK = 200;
   private static final String ACCEPT = "--accept-data-loss";
 
   private final int agentPort = LoopbackPorts.free();
