@@ -38,7 +38,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("ci")
 @Timeout(240)
 class RedisBackupIT {
-  private static final int OK = 200;
   private static final String ACCEPT = "--accept-data-loss";
 
   private final int agentPort = LoopbackPorts.free();
@@ -63,7 +62,7 @@ class RedisBackupIT {
       nodes.run(first, "backup", "now").expect(0);
       nodes.awaitSuccess(second, "failover");
       nodes.run(first, "handover").expect(0);
-      new AgentHttpClient(first.address(), agentPort).await("/replica", OK);
+      new AgentHttpClient(first.address(), agentPort).awaitFitReplica();
       nodes.run(first, "backup", "verify").expect(0);
 
       nodes.run(second, "restore", "--to", time).expect(3);

@@ -10,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,12 +40,24 @@ public record AgentHttpClient(String address, int port) {
 
   /** Waits until a path has this answer. */
   public AgentHttpClient await(String path, int status) {
+    return await(path, status, answer -> answer.statusCode() == status);
+  }
+
+  /** Waits for a fit replica. A former Redis primary is one while it is still closed to clients. */
+  public AgentHttpClient awaitFitReplica() {
+    return await(
+        "/replica",
+        200,
+        answer -> answer.statusCode() == 200 || answer.body().contains("admits no client"));
+  }
+
+  private AgentHttpClient await(String path, int status, Predicate<HttpResponse<String>> expected) {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     String found = "nothing yet";
     while (System.nanoTime() - end < 0) {
       try {
         HttpResponse<String> answer = get(path);
-        if (answer.statusCode() == status) {
+        if (expected.test(answer)) {
           return this;
         }
         found = answer.statusCode() + " " + answer.body();
