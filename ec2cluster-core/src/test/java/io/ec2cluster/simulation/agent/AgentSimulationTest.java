@@ -181,18 +181,15 @@ class AgentSimulationTest {
 
   @Test
   void aSuccessorThatHasLostDataAndNamesNobodyGivesTheOfferBack() {
-    Fault outage = new Fault("record: claimed i-2", 0, Harm.TABLE_OUTAGE, 0, Duration.ofSeconds(2));
-    Fault crash =
-        new Fault("has ended 'promote the server'", 0, Harm.KILL_SERVER, 0, Duration.ZERO);
-    Fault death = new Fault("token 3, candidates []", 0, Harm.KILL_AGENT, 0, Duration.ZERO);
+    Fault slow = Fault.of(Harm.SLOW_DISK, 2, 3).at("record: claimed i-2");
+    Fault pause = Fault.of(Harm.PAUSE_FAILOVER, 1, 10);
+    Fault crash = Fault.of(Harm.KILL_SERVER, 2).at("has ended 'promote the server'");
+    Fault death = Fault.of(Harm.KILL_AGENT, 2);
     Setup pair = new Setup(Setup.Storage.SNAPSHOT, 2, true);
 
-    ScenarioRun.Result result =
-        ScenarioRun.play(new Scenario(1, pair, Opening.HANDOVER, List.of(outage, crash, death), 0));
-
-    result.requireSuccess();
-    assertThat(String.join("\n", result.trace()))
-        .containsSubsequence("token 3, candidates []", "It steps back");
+    assertThat(holdsForManyTimings(pair, Opening.HANDOVER, slow, pause, crash, death))
+        .anySatisfy(
+            trace -> assertThat(trace).containsSubsequence("token 3, candidates []", "It steps back"));
   }
 
   @Test
