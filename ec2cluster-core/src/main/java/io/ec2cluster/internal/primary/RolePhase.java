@@ -68,7 +68,8 @@ public enum RolePhase {
   /**
    * The last primary is starting again, after it has taken back an offer or a released role. Next:
    * {@link #SERVING}. This phase is never armed: if the owner dies, it continues when it is back,
-   * or a person runs {@code promote} on a replica.
+   * or a person runs {@code promote} on a replica. An owner whose server has crashed with older
+   * files offers the role: {@link #OFFERED}.
    */
   RETURNING,
 

@@ -115,6 +115,11 @@ class AgentSimulationTest {
   }
 
   @Test
+  void anOwnerThatLosesDataWhileItReturnsOffersTheRole() {
+    heals(6427);
+  }
+
+  @Test
   void aResumedPromotionHasTimeToStartItsServer() {
     heals(25_596);
   }

@@ -8,23 +8,27 @@ import io.ec2cluster.internal.store.record.Handover;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.spi.OperationContext;
+import java.util.Set;
 
 /**
- * The offer of a node that has taken over, and was never published. The takeover has fenced the
+ * The offer of an owner that is not published. If it has taken over, it has fenced the
  * previous owner, which therefore becomes the former primary. So the record is like the offer of a
  * published primary, and is taken, or taken back, in the same way.
  */
 final class UnpublishedOffer {
+  private static final Set<RolePhase> PHASES =
+      Set.of(RolePhase.PROMOTING, RolePhase.RETURNING, RolePhase.RELEASED);
+
   private UnpublishedOffer() {}
 
   /**
-   * Whether the record shows an unfinished promotion of this node, or an offer that was given back
-   * to it.
+   * Whether the record shows an unfinished promotion or return of this node, or an offer that was
+   * given back to it.
    */
   static boolean applies(OperationContext context, RoleView view) {
     return view.record()
         .filter(record -> record.isOwnedBy(context.cloud().metadata().instanceId()))
-        .filter(record -> RolePhase.PROMOTING.matches(record) || RolePhase.RELEASED.matches(record))
+        .filter(record -> PHASES.contains(RolePhase.of(record)))
         .filter(RoleRecord::everPublished)
         .isPresent();
   }
