@@ -47,8 +47,8 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
         test("handover", this::handover),
         test("promote, and rejoin by a new copy", this::promoteAndReclone),
         test("promote, and rejoin in place", this::promoteAndRejoinInPlace),
-        test("pool check", this::poolCheck),
-        test("leave", this::leave),
+        testWithTwoReaders("pool check", this::poolCheck),
+        testWithTwoReaders("leave", this::leave),
         test("leave --last", this::leaveLast));
   }
 
@@ -69,6 +69,19 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
     return deaths.test(
         name,
         () -> {
+          LifecycleNodes<N> nodes = cluster();
+          return operation.dies(nodes, members.get(0), members.get(1), members.get(2));
+        });
+  }
+
+  /** Begins with a new cluster instead of waiting until a closed former primary gets readers. */
+  private DynamicTest testWithTwoReaders(String name, Operation<N> operation) {
+    return deaths.test(
+        name,
+        () -> {
+          if (new ZoneText(cluster().zone()).hasMemberWithoutReaders()) {
+            stopCluster();
+          }
           LifecycleNodes<N> nodes = cluster();
           return operation.dies(nodes, members.get(0), members.get(1), members.get(2));
         });

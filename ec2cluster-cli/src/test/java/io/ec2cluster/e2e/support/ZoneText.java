@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** What a zone file of the local back end says of the cluster {@code maindb}. */
 record ZoneText(String text) {
   private static final Pattern MEMBER =
-      Pattern.compile("(?m)^replica\\.maindb\\.example\\.com\\. .*set=(\\S+)");
+      Pattern.compile("(?m)^(?:;ec2cluster: )?replica\\.maindb\\.example\\.com\\. .*set=(\\S+)");
   private static final Pattern EPOCH = Pattern.compile("\"epoch=(\\d+)\"");
 
   int epoch() {
@@ -20,9 +20,13 @@ record ZoneText(String text) {
         .orElseThrow();
   }
 
-  /** The instance ids of the replica pool. */
+  /** The instance ids of the replica pool, with those that get no readers. */
   List<String> pool() {
     return MEMBER.matcher(text).results().map(found -> found.group(1)).toList();
+  }
+
+  boolean hasMemberWithoutReaders() {
+    return text.contains(" weight=0\n");
   }
 
   void assertPublished(String id, String address, int epoch, StepKiller deaths) {
