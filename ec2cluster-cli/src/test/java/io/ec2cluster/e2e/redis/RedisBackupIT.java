@@ -117,6 +117,7 @@ class RedisBackupIT {
 
       nodes.kill(node);
       Files.delete(node.data().resolve("dump.rdb"));
+      MoreFiles.deleteRecursively(node.data().resolve("appendonlydir"));
       assertThat(nodes.run(node, "init").expect(3).toString()).contains("restore --to latest");
     }
   }

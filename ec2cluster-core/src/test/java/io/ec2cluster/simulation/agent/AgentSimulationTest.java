@@ -194,7 +194,8 @@ class AgentSimulationTest {
 
     assertThat(holdsForManyTimings(pair, Opening.HANDOVER, slow, pause, crash, death))
         .anySatisfy(
-            trace -> assertThat(trace).containsSubsequence("token 3, candidates []", "It steps back"));
+            trace ->
+                assertThat(trace).containsSubsequence("token 3, candidates []", "It steps back"));
   }
 
   @Test

@@ -11,9 +11,9 @@ import io.ec2cluster.spi.OperationContext;
 import java.util.Set;
 
 /**
- * The offer of an owner that is not published. If it has taken over, it has fenced the
- * previous owner, which therefore becomes the former primary. So the record is like the offer of a
- * published primary, and is taken, or taken back, in the same way.
+ * The offer of an owner that is not published. If it has taken over, it has fenced the previous
+ * owner, which therefore becomes the former primary. So the record is like the offer of a published
+ * primary, and is taken, or taken back, in the same way.
  */
 final class UnpublishedOffer {
   private static final Set<RolePhase> PHASES =
