@@ -170,7 +170,7 @@ run "redis_with_options" {
     error_message = "Only the named service must get an endpoint."
   }
   assert {
-    condition     = { for rule in aws_security_group.nodes.ingress : rule.from_port => one(rule.cidr_blocks) } == { 6379 = "10.0.0.0/16", 7379 = null, 8008 = "10.0.0.0/16" }
+    condition     = { for rule in aws_security_group.nodes.ingress : rule.from_port => one(rule.cidr_blocks) } == { 6379 = "10.0.0.0/16", 7379 = tostring(null), 8008 = "10.0.0.0/16" }
     error_message = "Clients must reach Redis and the agents, and not the port of a former primary."
   }
 }
