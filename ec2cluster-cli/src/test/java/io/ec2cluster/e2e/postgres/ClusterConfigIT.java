@@ -3,13 +3,9 @@ package io.ec2cluster.e2e.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.config.SharedKey;
-import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
-import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.Eventually;
-import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.e2e.support.Writers;
@@ -17,18 +13,13 @@ import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.postgres.PostgresEngine;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,157 +27,8 @@ import org.junit.jupiter.api.Timeout;
 /** The cluster's configuration in a folder, on real servers with agents. */
 @Tag("ci")
 @Timeout(900)
-class ClusterConfigIT {
-  private static final String STARTED = "SELECT extract(epoch FROM pg_postmaster_start_time())";
-  private static final String SECRET = "signs-the-tokens";
-  private static final String SMALL = "shared_buffers: 16MB";
-  private static final String LARGE = "shared_buffers: 24MB";
-
-  private final int agentPort = LoopbackPorts.free();
-  private final PostgresNodes nodes =
-      new PostgresNodes(
-          BackEnd.local()
-              .with(
-                  "",
-                  """
-                  agent: {listen: "127.0.0.NUMBER:%d"}
-                  cluster-config: FOLDER/store
-                  cluster-config-initial: FOLDER/initial.yaml\
-                  """
-                      .formatted(agentPort)));
-  private final Path store = Files.createDirectory(nodes.folder().resolve("store"));
-  private final Tool laptop = new Tool(nodes.folder().resolve("laptop"), Map.of());
-  private final List<Node> all = new ArrayList<>();
-  private final Map<Node, ToolRun> agents = new LinkedHashMap<>();
-  private final Node first = node(11);
-  private final Node second = node(12);
-  private final Node third = node(13);
-
-  ClusterConfigIT() throws IOException {
-    Files.writeString(nodes.folder().resolve("initial.yaml"), text(SMALL));
-    Files.write(
-        nodes.folder().resolve("laptop/config.yaml"),
-        Files.readAllLines(config(first)).stream()
-            .filter(line -> !line.startsWith("cluster-config-initial"))
-            .map(line -> line.replace(first.folder().toString(), nodes.folder() + "/laptop"))
-            .toList());
-  }
-
-  @AfterEach
-  void stopCluster() throws IOException {
-    for (Map.Entry<Node, ToolRun> agent : agents.entrySet()) {
-      System.out.println(agent.getKey().id() + ":\n" + Files.readString(agent.getValue().errors()));
-    }
-    laptop.close();
-    nodes.close();
-  }
-
-  private Node node(int number) throws IOException {
-    Node node = nodes.node(number);
-    edit(node, ", " + SMALL, "");
-    edit(node, "  settle: 1h", "  settle: 1h\n  replica-ttl: 1s");
-    all.add(node);
-    return node;
-  }
-
-  private static Path config(Node node) {
-    return node.folder().resolve("config.yaml");
-  }
-
-  private static void edit(Node node, String old, String text) throws IOException {
-    assertThat(config(node)).content().contains(old);
-    Files.writeString(config(node), Files.readString(config(node)).replace(old, text));
-  }
-
-  private static String text(String settings, String... more) {
-    return "failover: automatic\npostgres:\n  settings: {%s}\n%s"
-        .formatted(settings, String.join("\n", more));
-  }
-
-  private static String fetched(int version) {
-    return "# ec2cluster: based on version "
-        + version
-        + " of 'maindb'. Keep this line.\n"
-        + text(SMALL);
-  }
-
-  private String file(String settings, String... more) throws IOException {
-    return Files.writeString(
-            Files.createTempFile(nodes.folder(), "cluster", ".yaml"), text(settings, more))
-        .toString();
-  }
-
-  private ToolRun begin(String... command) {
-    List<String> words =
-        new ArrayList<>(
-            List.of("--config", nodes.folder() + "/laptop/config.yaml", "--cluster", "maindb"));
-    words.addAll(List.of(command));
-    return laptop.start(words);
-  }
-
-  private ToolResult onLaptop(String... command) {
-    return begin(command).await();
-  }
-
-  private void startCluster() {
-    nodes.init(first).expect(0);
-    nodes.initAtOnce(List.of(second, third)).forEach(result -> result.expect(0));
-    nodes.sql(first, SqlWriter.PREPARATION);
-    all.forEach(this::startAgent);
-    awaitMetric(first, "ec2cluster_failover_candidates", 2);
-  }
-
-  private void startAgent(Node node) {
-    agents.put(node, nodes.start(node, "agent"));
-  }
-
-  private ToolRun agent(Node node) {
-    return Optional.ofNullable(agents.get(node)).orElseThrow();
-  }
-
-  private void awaitMetric(Node node, String name, long value) {
-    Eventually.holds(
-        () -> {
-          try {
-            assertThat(new AgentHttpClient(node.address(), agentPort).metric(name, ""))
-                .as(name + " of " + node.id())
-                .isEqualTo((double) value);
-          } catch (IOException | UncheckedIOException notYet) {
-            throw new AssertionError(notYet);
-          }
-        });
-  }
-
-  private void awaitVersion(List<Node> some, long version) {
-    some.forEach(node -> awaitMetric(node, "ec2cluster_config_version", version));
-  }
-
-  private void awaitShown(List<Node> some, String setting, String value) {
-    some.forEach(
-        node ->
-            Eventually.holds(
-                () ->
-                    assertThat(nodes.sql(node, "SHOW " + setting)).as(node.id()).isEqualTo(value)));
-  }
-
-  private List<String> ask(String sql) {
-    return all.stream().map(node -> nodes.sql(node, sql)).toList();
-  }
-
-  private Node primary() {
-    return all.stream()
-        .filter(node -> nodes.primaryAddress().equals(Optional.of(node.address())))
-        .findFirst()
-        .orElseThrow(() -> new AssertionError("no primary"));
-  }
-
-  private String zone() {
-    try {
-      return nodes.zone();
-    } catch (IOException unreadable) {
-      throw new AssertionError(unreadable);
-    }
-  }
+class ClusterConfigIT extends ClusterConfigScenario {
+  ClusterConfigIT() throws IOException {}
 
   @Test
   void aVersionIsTriedBeforeItCountsAndANewNodeHasIt() throws Exception {
@@ -325,69 +167,6 @@ class ClusterConfigIT {
 
   @Test
   @Tag("full")
-  void ofTwoEqualReplicasTheOneWithTheCurrentVersionTakesOver() throws Exception {
-    startCluster();
-    agent(second).process().destroy();
-    agent(second).await();
-    edit(second, "jit:", "work_mem: 1MB, jit:");
-    onLaptop("config", "apply", file(SMALL + ", work_mem: 9MB"), "--skip", "i-12").expect(0);
-    startAgent(second);
-    awaitMetric(second, "ec2cluster_config_outdated", 1);
-    awaitMetric(first, "ec2cluster_failover_candidates", 2);
-
-    nodes.die(first, agent(first));
-
-    Eventually.holds(() -> assertThat(primary()).isNotEqualTo(first));
-    assertThat(primary()).isEqualTo(third);
-  }
-
-  private void assertSecretIsPrivate() throws IOException {
-    assertThat(onLaptop("config", "history", "--output", "json").expect(0).output())
-        .contains("shop.api_key")
-        .doesNotContain(SECRET);
-    assertThat(agent(first).errors()).content().doesNotContain(SECRET);
-    ToolResult modes =
-        laptop
-            .startShell(
-                nodes.folder(),
-                "grep -rlIZ --exclude='cluster*.yaml' --exclude-dir=base %s . | xargs -0 stat -c '%%A %%n'"
-                    .formatted(SECRET),
-                Map.of())
-            .await();
-    assertThat(modes.output())
-        .contains("store/current", ".cluster-config")
-        .doesNotContainPattern("(?m)^.{7}r");
-  }
-
-  /** No listed setting is described as a file or a command, and each restart is announced. */
-  private void assertListedAsTheServerSays() {
-    List<SharedKey> keys =
-        new PostgresEngine()
-            .sharedKeys().stream()
-                .filter(key -> key.path().size() == 2 && !key.path().get(1).contains("."))
-                .toList();
-    String listed =
-        "SELECT lower(name) FROM pg_settings WHERE lower(name) ~ '^(%s)$' AND %s ORDER BY 1";
-    Function<Boolean, String> names =
-        restart ->
-            keys.stream()
-                .filter(key -> key.needsRestart() == restart)
-                .map(key -> key.path().get(1).replace("*", ".*"))
-                .collect(Collectors.joining("|"));
-    String any = names.apply(true) + "|" + names.apply(false);
-    assertThat(nodes.sql(first, listed.formatted(any, "context = 'postmaster'")))
-        .contains("shared_buffers")
-        .isEqualTo(nodes.sql(first, listed.formatted(names.apply(true), "true")));
-    assertThat(
-            nodes.sql(
-                first,
-                listed.formatted(
-                    any, "vartype = 'string' AND short_desc ~* 'file|command|path|directory'")))
-        .isEmpty();
-  }
-
-  @Test
-  @Tag("full")
   void restartsComeInTheRightOrderAndAnEarlierVersionComesBack() throws Exception {
     startCluster();
     String larger = file(LARGE + ", max_connections: 120");
@@ -433,89 +212,8 @@ class ClusterConfigIT {
 
   @Test
   @Tag("full")
-  void aKilledCommandLeavesOneVersionWithoutAPerson() throws Exception {
-    startCluster();
-    String larger = file(LARGE + ", work_mem: 9MB");
-    List<String> steps = nodes.run(first, "config", "apply", larger, "--dry-run").expect(0).steps();
-    try (Writers writers = new Writers(nodes, all)) {
-      nodes.killed(first, Moment.AFTER, steps.indexOf("hand over"), "config", "apply", larger);
-      assertThat(primary()).isNotEqualTo(first);
-      assertThat(ask("SHOW shared_buffers")).containsOnly("24MB");
-
-      awaitShown(all, "work_mem", "4MB");
-      awaitShown(all, "shared_buffers", "16MB");
-      awaitVersion(all, 0);
-      // The way back takes another handover, perhaps to the first node.
-      writers.finish().assertPrimariesInTurn(3).assertNothingLost(primary());
-    }
-
-    Eventually.holds(() -> onLaptop("failover").expect(0));
-    ToolRun interrupted = begin("config", "apply", larger).awaitOutput("done: try it on");
-    interrupted.process().destroy();
-    assertThat(interrupted.await().expect(143).toString()).contains("version 0 stays current");
-    awaitShown(all, "work_mem", "4MB");
-    awaitShown(all, "shared_buffers", "16MB");
-  }
-
-  @Test
-  @Tag("full")
-  void aPrimaryThatDiesInARolloutLeavesOneVersion() throws Exception {
-    startCluster();
-    ToolRun apply =
-        begin("config", "apply", file(LARGE + ", work_mem: 9MB"))
-            .awaitOutput("done: give it to i-11");
-    nodes.die(first, agent(first));
-    assertThat(apply.await().exitCode()).isNotZero();
-
-    Eventually.holds(() -> assertThat(primary()).isNotEqualTo(first));
-    nodes.awaitSuccess(first, "init");
-    startAgent(first);
-    awaitShown(all, "work_mem", "4MB");
-    awaitShown(all, "shared_buffers", "16MB");
-    awaitVersion(all, 0);
-    assertThat(onLaptop("config", "get").output()).isEqualTo(fetched(0));
-  }
-
-  @Test
-  @Tag("full")
-  void aReturningNodeServesOnlyWithTheCurrentVersionAndNeedsNoStoreToStart() throws Exception {
-    startCluster();
-    nodes.die(third, agent(third));
-    String pooled = "replica.maindb.example.com. 1 IN A " + third.address();
-    Eventually.holds(() -> assertThat(zone()).doesNotContain(pooled));
-    onLaptop("config", "apply", file(LARGE + ", work_mem: 9MB")).expect(0);
-
-    assertThat(nodes.init(third).expect(0).output()).contains("adds this node to the pool later");
-    assertThat(nodes.sql(third, "SHOW shared_buffers")).isEqualTo("16MB");
-    assertThat(zone()).doesNotContain(pooled);
-    startAgent(third);
-    new AgentHttpClient(third.address(), agentPort).await("/replica", 200);
-    assertThat(ask("SHOW shared_buffers")).containsOnly("24MB");
-    Eventually.holds(() -> assertThat(zone()).contains(pooled));
-
-    Path away = Files.move(store, nodes.folder().resolve("away"));
-    Node old = primary();
-    awaitMetric(old, "ec2cluster_failover_candidates", 2);
-    nodes.die(old, agent(old));
-    Eventually.holds(() -> assertThat(primary()).isNotEqualTo(old));
-    assertThat(nodes.awaitSuccess(old, "init").errors()).contains("going on with this node's copy");
-    startAgent(old);
-    assertThat(ask("SHOW work_mem")).containsOnly("9MB");
-    nodes.awaitSuccess(old, "status");
-    Node fourth = node(14);
-    assertThat(nodes.init(fourth).expect(5).text("message")).contains("there is no folder");
-    assertThat(fourth.data()).doesNotExist();
-
-    Files.move(away, store);
-    edit(fourth, "jit:", "work_mem: 1MB, jit:");
-    assertThat(nodes.init(fourth).expect(2).text("message"))
-        .contains(
-            config(fourth) + ":", "postgres.settings.work_mem", "version 1 in " + store + ":3");
-  }
-
-  @Test
-  @Tag("full")
   void thePoolerIsTurnedOnAndOff() throws IOException {
+    all.remove(third);
     int port = LoopbackPorts.free();
     for (Node node : all) {
       edit(node, "\npostgres:", "\npostgres:\n  pooler-port: " + port);
@@ -541,5 +239,50 @@ class ClusterConfigIT {
               assertThat(all)
                   .noneMatch(node -> Files.exists(node.folder().resolve("data.pooler"))));
     }
+  }
+
+  private void assertSecretIsPrivate() throws IOException {
+    assertThat(onLaptop("config", "history", "--output", "json").expect(0).output())
+        .contains("shop.api_key")
+        .doesNotContain(SECRET);
+    assertThat(agent(first).errors()).content().doesNotContain(SECRET);
+    ToolResult modes =
+        laptop
+            .startShell(
+                nodes.folder(),
+                "grep -rlIZ --exclude='cluster*.yaml' --exclude-dir=base %s . | xargs -0 stat -c '%%A %%n'"
+                    .formatted(SECRET),
+                Map.of())
+            .await();
+    assertThat(modes.output())
+        .contains("store/current", ".cluster-config")
+        .doesNotContainPattern("(?m)^.{7}r");
+  }
+
+  /** No listed setting is described as a file or a command, and each restart is announced. */
+  private void assertListedAsTheServerSays() {
+    List<SharedKey> keys =
+        new PostgresEngine()
+            .sharedKeys().stream()
+                .filter(key -> key.path().size() == 2 && !key.path().get(1).contains("."))
+                .toList();
+    String listed =
+        "SELECT lower(name) FROM pg_settings WHERE lower(name) ~ '^(%s)$' AND %s ORDER BY 1";
+    Function<Boolean, String> names =
+        restart ->
+            keys.stream()
+                .filter(key -> key.needsRestart() == restart)
+                .map(key -> key.path().get(1).replace("*", ".*"))
+                .collect(Collectors.joining("|"));
+    String any = names.apply(true) + "|" + names.apply(false);
+    assertThat(nodes.sql(first, listed.formatted(any, "context = 'postmaster'")))
+        .contains("shared_buffers")
+        .isEqualTo(nodes.sql(first, listed.formatted(names.apply(true), "true")));
+    assertThat(
+            nodes.sql(
+                first,
+                listed.formatted(
+                    any, "vartype = 'string' AND short_desc ~* 'file|command|path|directory'")))
+        .isEmpty();
   }
 }

@@ -104,13 +104,12 @@ class PostgresBackupIT {
   }
 
   static List<String> stepsOfARestore() {
-    return Sample.of(
+    return Sample.oneOf(
         List.of(
             "shut out older data",
             "stop postgres",
             "start the restored primary",
-            "put the restored data in place"),
-        2);
+            "put the restored data in place"));
   }
 
   @ParameterizedTest

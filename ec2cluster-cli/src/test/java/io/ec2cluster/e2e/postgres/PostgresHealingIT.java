@@ -120,7 +120,7 @@ class PostgresHealingIT {
   }
 
   @Test
-  void otherCommitsGoOnWithoutAFrozenReplicaAndThatIsCounted() throws Exception {
+  void neitherAFrozenReplicaNorSlowLoginsStopThePrimary() throws Exception {
     configure("synchronous: {replicas: 1}");
     startCluster();
     nodes.awaitSql(first, "SHOW synchronous_standby_names", "ANY 1 (\"i-12\")");
@@ -131,11 +131,13 @@ class PostgresHealingIT {
     nodes.thaw(second, agent(second));
     talk(first).awaitMetric("ec2cluster_asynchronous_fallbacks_total", "", 1);
     agent(first).awaitOutput("commits are confirmed without one");
+
+    nodes.awaitSql(first, "SHOW synchronous_standby_names", "ANY 1 (\"i-12\")");
+    nodes.awaitSuccess(second, "failover");
+    aPrimaryWhoseLoginsAreSlowIsNotKilled();
   }
 
-  @Test
-  void aPrimaryWhoseLoginsAreSlowIsNotKilled() throws IOException {
-    startCluster();
+  private void aPrimaryWhoseLoginsAreSlowIsNotKilled() throws IOException {
     String started = nodes.sql(first, "SELECT pg_postmaster_start_time()");
     nodes.sql(first, "ALTER SYSTEM SET pre_auth_delay = 8");
     nodes.sql(first, "SELECT pg_reload_conf()");

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * acknowledged. Without {@code --force} no two servers ever accept writes, in no cell; a handover,
  * a primary that stopped in order, and the synchronous mode lose nothing.
  *
- * <p>{@code mvn -Pci verify} runs one cell; {@code mvn -Pci,full verify} runs a covering set, and a
- * few on other releases. The exhaustive run has every cell, and {@code
+ * <p>{@code mvn -Pci verify} runs one cell; {@code mvn -Pci,full verify} adds a quarter of a
+ * covering set and of a few on other releases. The exhaustive run has every cell, and {@code
  * -Dec2cluster.test.cells=REGEX} chooses among all. {@code -Dec2cluster.test.postgres-bin=FOLDER}
  * takes the servers from a folder. What was measured is printed, and written to {@code
  * target/postgres-matrix.md}.
@@ -55,17 +55,23 @@ class PostgresMatrixIT {
   static Stream<Arguments> cells() {
     String chosen = System.getProperty("ec2cluster.test.cells", "");
     boolean all = Sample.EXHAUSTIVE || !chosen.isEmpty();
+    Stream<Arguments> always = arguments(PackagedPostgres.INSTALLED, List.of(SAMPLE));
     if (!all && !Sample.FULL) {
-      return arguments(PackagedPostgres.INSTALLED, List.of(SAMPLE));
+      return always;
     }
     Pattern wanted = Pattern.compile(chosen);
     Stream<Arguments> releases =
         Stream.concat(
             arguments(PackagedPostgres.OLDEST, MatrixCell.ofRelease(Operation.PROMOTE_AND_RECLONE)),
             arguments(PackagedPostgres.NEWEST, MatrixCell.ofRelease(Operation.PROMOTE_AND_REWIND)));
-    return Stream.concat(
-            arguments(PackagedPostgres.INSTALLED, all ? MatrixCell.all() : MatrixCell.covering()),
-            releases)
+    if (!all) {
+      List<MatrixCell> others =
+          MatrixCell.covering().stream().filter(cell -> !cell.equals(SAMPLE)).toList();
+      List<Arguments> inTurn =
+          Stream.concat(arguments(PackagedPostgres.INSTALLED, others), releases).toList();
+      return Stream.concat(always, Sample.of(inTurn, 4).stream());
+    }
+    return Stream.concat(arguments(PackagedPostgres.INSTALLED, MatrixCell.all()), releases)
         .filter(cell -> wanted.matcher(cell.get()[0] + ", " + cell.get()[1]).find());
   }
 

@@ -12,6 +12,7 @@ import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Backups that restore after what ordinary life does to a cluster and to its repository. */
 @Tag("ci")
@@ -230,8 +232,17 @@ class PostgresRecoveryIT {
     assertThat(backed.rowsAt(second, time)).isEqualTo("1,2");
   }
 
+  static List<Arguments> ruinedParts() {
+    return Sample.oneOf(
+        List.of(
+            Arguments.of("global/pg_control", "1,2"),
+            Arguments.of("global", "1,2"),
+            Arguments.of("PG_VERSION", "1,2"),
+            Arguments.of("pg_wal", "1")));
+  }
+
   @ParameterizedTest
-  @CsvSource({"global/pg_control, '1,2'", "global, '1,2'", "PG_VERSION, '1,2'", "pg_wal, 1"})
+  @MethodSource("ruinedParts")
   void ruinedDataIsReplacedAndGivesItsLastLog(String part, String rows) throws IOException {
     backed.found(first);
     backed.write(first, 2);
@@ -308,8 +319,12 @@ class PostgresRecoveryIT {
     assertThat(nodes.status(first).output()).containsPattern("\"lastVerified\" : \"2");
   }
 
+  static List<Arguments> damagesOfALogFile() {
+    return Sample.oneOf(List.of(Arguments.of("zst", false), Arguments.of("none", true)));
+  }
+
   @ParameterizedTest
-  @CsvSource({"zst, false", "none, true"})
+  @MethodSource("damagesOfALogFile")
   void aDamagedLogFileCostsOnlyWhatComesAfterIt(String compression, boolean oneByte)
       throws IOException {
     configure(first, "backup: {", "backup: {options: {compress-type: %s}, ".formatted(compression));

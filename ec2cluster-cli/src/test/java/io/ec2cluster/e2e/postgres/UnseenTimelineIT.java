@@ -37,20 +37,6 @@ class UnseenTimelineIT {
   }
 
   @Test
-  void theNextPrimaryTakesAnotherTimelineAndTheDeadOneIsRewound() {
-    start(second, third);
-    loseTwoPrimaries();
-    promote(third, "third");
-
-    nodes.run(second, "rejoin").expect(0);
-
-    assertThat(nodes.sql(third, TIMELINE)).isEqualTo("00000003");
-    nodes.awaitSql(second, ROWS, "first third");
-    assertThat(second.folder())
-        .isDirectoryRecursivelyContaining("glob:**/data.ec2cluster-lost-*/00000002*");
-  }
-
-  @Test
   void everyKindOfReplicaFollowsAcrossTheSkippedTimeline() throws IOException {
     Node running = nodes.node(14);
     Node fresh = nodes.node(15);
@@ -58,6 +44,7 @@ class UnseenTimelineIT {
     loseTwoPrimaries();
     promote(third, "third");
 
+    assertThat(nodes.sql(third, TIMELINE)).isEqualTo("00000003");
     nodes.run(running, "pool", "check").expect(0);
     nodes.run(first, "rejoin").expect(0);
     nodes.init(fresh).expect(0);
@@ -73,7 +60,7 @@ class UnseenTimelineIT {
   }
 
   @Test
-  void anEarlierBackupIsRestoredAcrossTheSkippedTimeline() throws IOException {
+  void theDeadPrimaryIsRewoundAndABackupRestoredAcrossTheSkippedTimeline() throws IOException {
     Path repository = useBackups();
     start(second, third);
     nodes.run(first, "backup", "now").expect(0);
@@ -83,6 +70,11 @@ class UnseenTimelineIT {
     // Without it, a restore by hand to the latest timeline would end on the first.
     assertThat(repository).isDirectoryRecursivelyContaining("glob:**/00000002.history");
     nodes.run(second, "rejoin").expect(0);
+    assertThat(nodes.sql(third, TIMELINE)).isEqualTo("00000003");
+    nodes.awaitSql(second, ROWS, "first third");
+    assertThat(second.folder())
+        .isDirectoryRecursivelyContaining("glob:**/data.ec2cluster-lost-*/00000002*");
+
     nodes.run(third, "restore", "--to", "latest", "--accept-data-loss").expect(0);
 
     assertThat(nodes.sql(third, ROWS)).isEqualTo("first third");
