@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.ec2cluster.testing.standin.Sample;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -24,7 +25,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code ec2cluster demo} as it is shipped: launcher, jar, real servers. */
 class DemoIT {
@@ -92,8 +95,12 @@ class DemoIT {
     assertNothingLeft();
   }
 
+  static List<String> engines() {
+    return Sample.oneOf(List.of("redis", "postgres"));
+  }
+
   @ParameterizedTest
-  @CsvSource({"redis", "postgres"})
+  @MethodSource("engines")
   @Tag("ci")
   @Tag("full")
   void deletedDemoIsStoppedButNotAShellInIt(String engine) throws Exception {
@@ -237,8 +244,12 @@ class DemoIT {
     assertNothingLeft();
   }
 
+  static List<Arguments> signals() {
+    return Sample.oneOf(List.of(Arguments.of("INT", 130), Arguments.of("TERM", 143)));
+  }
+
   @ParameterizedTest
-  @CsvSource({"INT, 130", "TERM, 143"})
+  @MethodSource("signals")
   @Tag("ci")
   @Tag("full")
   void interruptedDemoLeavesNothing(String signal, int exitCode) throws Exception {

@@ -11,6 +11,7 @@ import io.ec2cluster.coordination.RecordKey;
 import io.ec2cluster.coordination.RecordTable;
 import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.testing.contract.RecordTableContract;
+import io.ec2cluster.testing.standin.Sample;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,11 +144,10 @@ class DynamoDbTableIT extends RecordTableContract {
     assertThat(open().read(KEY)).contains(new StoredRecord(KEY, "kept", 7, "0123456789abcdef"));
   }
 
-  /** Ten want each of a hundred leases; everybody gets it, one after the other. */
   @Test
-  void thousandContendersHaveAHundredLeasesInTurn() throws Exception {
-    int leases = 100;
-    int contenders = 1000;
+  void tenContendersHaveEachLeaseInTurn() throws Exception {
+    int leases = Sample.EXHAUSTIVE ? 100 : 10;
+    int contenders = 10 * leases;
     Map<RecordKey, AtomicInteger> inside = new ConcurrentHashMap<>();
     Map<RecordKey, List<Long>> tokens = new ConcurrentHashMap<>();
     ExecutorService threads = Executors.newFixedThreadPool(contenders);

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
 import io.ec2cluster.e2e.support.ToolResult;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +30,7 @@ class ElbCrashIT {
     try (WebFleet fleet = WebFleet.start(folder, SIZE)) {
       fleet.haproxy().ask("set server web/web1 weight 7");
       List<String> before = fleet.haproxy().administered("web");
-      for (int step = 1; step <= STEPS; step++) {
+      for (int step : Sample.of(stepsUpTo(STEPS), 3)) {
         for (Moment moment : List.of(Moment.BEFORE, Moment.AFTER)) {
           ToolResult died = fleet.dying(1, Signal.KILL, moment, step, "elb", "restart", "web1");
           assertThat(died.exitCode()).as(died.toString()).isEqualTo(KILLED);
@@ -50,7 +52,7 @@ class ElbCrashIT {
     try (WebFleet fleet = WebFleet.start(folder, SIZE)) {
       List<String> before = fleet.haproxy().administered("web");
       // After the restart the return takes less time than a signal.
-      for (int step = 1; step < STEPS - 1; step++) {
+      for (int step : Sample.oneOf(stepsUpTo(STEPS - 2))) {
         ToolResult ended =
             fleet.dying(1, Signal.TERM, Moment.AFTER, step, "elb", "restart", "web1");
 
@@ -147,5 +149,9 @@ class ElbCrashIT {
       Thread.currentThread().interrupt();
       throw new AssertionError(interrupted);
     }
+  }
+
+  private static List<Integer> stepsUpTo(int last) {
+    return IntStream.rangeClosed(1, last).boxed().toList();
   }
 }

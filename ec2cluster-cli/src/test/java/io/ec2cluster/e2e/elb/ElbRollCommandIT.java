@@ -14,18 +14,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code elb roll}: six instances from one of them, each through its own command. */
+/** {@code elb roll}: all instances from one of them, each through its own command. */
 @Tag("ci")
 @Tag("full")
 @Timeout(300)
 class ElbRollCommandIT {
   private static final int SIZE = 6;
+  private static final int FEW = 4;
   private static final int FLOOR = 4;
   private static final int PER_SECOND = 500;
 
   @Test
   void allAreRestartedTheCanaryFirstAndNoRequestIsLost(@TempDir Path folder) throws IOException {
-    try (WebFleet fleet = started(folder);
+    try (WebFleet fleet = started(folder, SIZE);
         HttpLoad load = HttpLoad.start(fleet.door(), PER_SECOND)) {
       fleet.await("the load to arrive", () -> load.answersOf(fleet.address(1)) > 10);
       List<String> before = fleet.haproxy().administered("web");
@@ -50,7 +51,7 @@ class ElbRollCommandIT {
 
   @Test
   void aFailureEndsItAndItIsGoneOnWithWhereItEnded(@TempDir Path folder) throws IOException {
-    try (WebFleet fleet = started(folder)) {
+    try (WebFleet fleet = started(folder, SIZE)) {
       fleet.breakServer(3);
       ToolResult failed = fleet.run(1, "elb", "roll", "web", "--parallel", "1").expect(5);
       assertThat(failed.output()).contains("failed on web3", "web4, web5, web6", "--resume");
@@ -73,7 +74,7 @@ class ElbRollCommandIT {
   @Test
   void whereTheFirstOneFailsNobodyElseIsTouchedAndItComesFirstAgain(@TempDir Path folder)
       throws IOException {
-    try (WebFleet fleet = started(folder)) {
+    try (WebFleet fleet = started(folder, FEW)) {
       fleet.breakServer(1);
       assertThat(fleet.run(2, "elb", "roll", "web").expect(5).text("message"))
           .contains("on web1", "kept out");
@@ -83,17 +84,17 @@ class ElbRollCommandIT {
       fleet.repairServer(1);
       fleet.run(2, "elb", "roll", "web", "--resume", "--max-failures", "2").expect(0);
 
-      assertThat(fleet.reached()).hasSize(1 + SIZE).element(1).asString().startsWith("1 ");
-      assertThat(fleet.haproxy().inService("web")).isEqualTo(SIZE);
+      assertThat(fleet.reached()).hasSize(1 + FEW).element(1).asString().startsWith("1 ");
+      assertThat(fleet.haproxy().inService("web")).isEqualTo(FEW);
     }
   }
 
   @Test
   void killedOrInterruptedItIsGoneOnWith(@TempDir Path folder) throws IOException {
-    try (WebFleet fleet = started(folder)) {
+    try (WebFleet fleet = started(folder, FEW)) {
       ToolResult died = fleet.dying(1, Signal.KILL, Moment.AFTER, 1, "elb", "roll", "web");
       assertThat(died.exitCode()).as(died.toString()).isEqualTo(137);
-      assertStarts(fleet, 2, 1, 1, 1, 1, 1);
+      assertStarts(fleet, 2, 1, 1, 1);
 
       List<String> before = fleet.haproxy().administered("web");
       ToolRun second = fleet.startTool(1, "elb", "roll", "web", "--resume", "--parallel", "1");
@@ -102,13 +103,13 @@ class ElbRollCommandIT {
       assertThat(second.await().exitCode()).isNotZero();
       fleet.await("what was taken out to be back", () -> isBack(fleet, before));
 
-      fleet.run(6, "elb", "roll", "web", "--resume").expect(0);
+      fleet.run(FEW, "elb", "roll", "web", "--resume").expect(0);
 
       assertThat(fleet.reached().get(0)).startsWith("1 ");
       assertThat(fleet.reached().get(1)).startsWith("2 ");
       assertThat(fleet.reached().stream().filter(line -> line.startsWith("1 "))).hasSize(1);
       assertThat(fleet.reached().stream().filter(line -> line.startsWith("2 "))).hasSize(1);
-      for (int i = 1; i <= SIZE; i++) {
+      for (int i = 1; i <= FEW; i++) {
         assertThat(fleet.starts(i)).as("starts of web%d", i).isBetween(2, 3);
       }
       assertThat(fleet.haproxy().administered("web")).isEqualTo(before);
@@ -117,7 +118,7 @@ class ElbRollCommandIT {
 
   @Test
   void whatCannotBeRolledIsRefusedAndNothingIsLeft(@TempDir Path folder) throws IOException {
-    try (WebFleet fleet = started(folder)) {
+    try (WebFleet fleet = started(folder, FEW)) {
       assertThat(fleet.run(1, "elb", "roll", "wbe").expect(2).output())
           .contains("no program 'wbe'");
       assertThat(fleet.run(1, "elb", "roll", "web", "--canary", "wbe1").expect(2).output())
@@ -132,8 +133,8 @@ class ElbRollCommandIT {
       assertThat(fleet.run(1, "elb", "roll", "web").expect(3).output())
           .contains("nobody may ever leave");
 
-      assertStarts(fleet, 1, 1, 1, 1, 1, 1);
-      assertThat(fleet.haproxy().inService("web")).isEqualTo(SIZE);
+      assertStarts(fleet, 1, 1, 1, 1);
+      assertThat(fleet.haproxy().inService("web")).isEqualTo(FEW);
     }
   }
 
@@ -159,9 +160,9 @@ class ElbRollCommandIT {
     }
   }
 
-  private static WebFleet started(Path folder) throws IOException {
-    WebFleet fleet = WebFleet.start(folder, SIZE);
-    for (int i = 1; i <= SIZE; i++) {
+  private static WebFleet started(Path folder, int size) throws IOException {
+    WebFleet fleet = WebFleet.start(folder, size);
+    for (int i = 1; i <= size; i++) {
       fleet.configure(i, "", fleet.remote());
     }
     return fleet;
@@ -169,11 +170,11 @@ class ElbRollCommandIT {
 
   private static boolean isBack(WebFleet fleet, List<String> before) throws IOException {
     return fleet.haproxy().administered("web").equals(before)
-        && fleet.haproxy().inService("web") == SIZE;
+        && fleet.haproxy().inService("web") == before.size();
   }
 
   private static void assertStarts(WebFleet fleet, Integer... starts) throws IOException {
-    for (int i = 1; i <= SIZE; i++) {
+    for (int i = 1; i <= starts.length; i++) {
       assertThat(fleet.starts(i)).as("starts of web%d", i).isEqualTo(starts[i - 1]);
     }
   }

@@ -14,6 +14,7 @@ import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.MotoAccount;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -160,7 +161,8 @@ class RedisBackupIT {
       String[] restore = {"restore", "--to", Instant.now().toString(), ACCEPT};
       List<String> steps = nodes.run(first, restore).expect(0).steps();
 
-      for (String step : List.of("shut out older data", "put the restored data in place")) {
+      for (String step :
+          Sample.oneOf(List.of("shut out older data", "put the restored data in place"))) {
         nodes.await(first, "OK", "SET", "key", "too late");
         nodes.await(second, "too late", "GET", "key");
         ToolResult killed = nodes.killed(first, Moment.AFTER, steps.indexOf(step) + 1, restore);

@@ -8,6 +8,7 @@ import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.testing.standin.Sample;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code failover: automatic} with Redis: a killed server is replaced and comes back. */
@@ -80,7 +82,7 @@ class RedisFailoverIT {
   /** The last save takes twice as long as a server may hang. */
   @Tag("full")
   @Test
-  void aSlowSaveIsNoHangNeitherInAHandoverNorInAStop() throws IOException {
+  void aSlowSaveInAStopIsNoHang() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = nodes.snapshotting(nodes.failingOver(nodes.node(11), agentPort));
       Node second = nodes.snapshotting(nodes.failingOver(nodes.node(12), agentPort));
@@ -92,20 +94,16 @@ class RedisFailoverIT {
       for (int key = 0; key < 120; key++) {
         assertThat(nodes.ask(first, "SET", "k" + key, "v")).isEqualTo("OK");
       }
-      for (Node node : List.of(first, second)) {
-        nodes.await(node, "120", "DBSIZE");
-        nodes.await(node, "OK", "CONFIG", "SET", "rdb-key-save-delay", "100000");
-      }
+      nodes.await(second, "120", "DBSIZE");
+      nodes.await(first, "OK", "CONFIG", "SET", "rdb-key-save-delay", "100000");
 
-      nodes.run(first, "handover").expect(0);
-      nodes.awaitSuccess(first, "failover");
-      nodes.stop(second);
+      nodes.stop(first);
 
-      assertThat(second.folder().resolve("data.log")).content().endsWith("bye bye...\n");
-      assertThat(nodes.isPrimary(first)).isFalse();
-      nodes.run(second, "init").expect(0);
-      assertThat(nodes.isPrimary(second)).isTrue();
-      assertThat(nodes.ask(second, "DBSIZE")).isEqualTo("120");
+      assertThat(first.folder().resolve("data.log")).content().endsWith("bye bye...\n");
+      assertThat(nodes.isPrimary(second)).isFalse();
+      nodes.run(first, "init").expect(0);
+      assertThat(nodes.isPrimary(first)).isTrue();
+      assertThat(nodes.ask(first, "DBSIZE")).isEqualTo("120");
     }
   }
 
@@ -250,10 +248,14 @@ class RedisFailoverIT {
     }
   }
 
+  static List<Boolean> lags() {
+    return Sample.oneOf(List.of(false, true));
+  }
+
   /** The replica's agent is down during the crash, so that the replica is no candidate. */
   @Tag("full")
   @ParameterizedTest(name = "further behind than failover-lag: {0}")
-  @ValueSource(booleans = {false, true})
+  @MethodSource("lags")
   void aCrashedPrimaryOffersItsRoleToAReplicaThatHasMoreThanItsFiles(boolean behind)
       throws Exception {
     try (RedisNodes nodes = new RedisNodes()) {

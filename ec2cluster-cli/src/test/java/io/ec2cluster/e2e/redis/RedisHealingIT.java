@@ -6,6 +6,7 @@ import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code failover: automatic} finds a primary when no Redis server is in good shape. */
 @Tag("ci")
@@ -28,9 +30,17 @@ class RedisHealingIT {
   private final int agentPort = LoopbackPorts.free();
   private final List<ToolRun> agents = new ArrayList<>();
 
+  static List<Arguments> files() {
+    return Sample.oneOf(
+        List.of(
+            Arguments.of("yes", "yes", 0, "3"),
+            Arguments.of("no", "no", 1, "2"),
+            Arguments.of("no", "yes", 1, "3")));
+  }
+
   /** Every node has saved the first key, only the second node the next one, and none the last. */
   @ParameterizedTest(name = "appendonly {0} on the primary and {1} on the replicas")
-  @CsvSource({"yes, yes, 0, 3", "no, no, 1, 2", "no, yes, 1, 3"})
+  @MethodSource("files")
   void afterAllHaveCrashedTheBestFilesGoOn(String first, String second, int best, String keys)
       throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {

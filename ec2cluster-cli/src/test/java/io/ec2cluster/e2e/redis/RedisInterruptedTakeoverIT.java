@@ -7,6 +7,7 @@ import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A successor's server crashes before it is in DNS, and no other node takes over at once. These
@@ -74,12 +75,16 @@ class RedisInterruptedTakeoverIT {
     nodes.close();
   }
 
+  static List<Arguments> beforeALateCandidate() {
+    return Sample.oneOf(
+        List.of(
+            Arguments.of(Disk.APPEND_ONLY, PROMOTED, Fault.SERVER),
+            Arguments.of(Disk.NO_KEYS, PROMOTED, Fault.MACHINE),
+            Arguments.of(Disk.APPEND_ONLY, "before-promote", Fault.REBOOT)));
+  }
+
   @ParameterizedTest(name = "{0}, {1}, {2}")
-  @CsvSource({
-    "APPEND_ONLY, before-publish, SERVER",
-    "NO_KEYS, before-publish, MACHINE",
-    "APPEND_ONLY, before-promote, REBOOT"
-  })
+  @MethodSource("beforeALateCandidate")
   void aCandidateThatComesLateStillTakesOver(Disk disk, String hook, Fault fault) throws Exception {
     create(disk, hook, List.of(successor, other));
     startAgent(other);
@@ -94,8 +99,15 @@ class RedisInterruptedTakeoverIT {
     agent(other).awaitOutput("takeover: i-13 is the primary");
   }
 
+  static List<Arguments> beforeAnOffer() {
+    return Sample.oneOf(
+        List.of(
+            Arguments.of(Disk.OLD_SNAPSHOT, Fault.SERVER),
+            Arguments.of(Disk.APPEND_ONLY, Fault.MACHINE)));
+  }
+
   @ParameterizedTest(name = "{0}, {1}")
-  @CsvSource({"OLD_SNAPSHOT, SERVER", "APPEND_ONLY, MACHINE"})
+  @MethodSource("beforeAnOffer")
   void aReplicaThatWasNoCandidateIsOfferedTheRole(Disk disk, Fault fault) throws Exception {
     create(disk, PROMOTED, List.of(successor, other));
     nodes.die(old, agent(old));
@@ -146,9 +158,13 @@ class RedisInterruptedTakeoverIT {
     assertServes(old, "value", List.of(successor));
   }
 
+  static List<Boolean> ways() {
+    return Sample.oneOf(List.of(false, true));
+  }
+
   /** With two nodes and snapshots, either way may lose writes, so a person chooses. */
   @ParameterizedTest(name = "back to the former primary: {0}")
-  @ValueSource(booleans = {false, true})
+  @MethodSource("ways")
   void withoutAReplicaTheAdviceLeadsToAPrimary(boolean back) throws Exception {
     create(Disk.OLD_SNAPSHOT, PROMOTED, List.of(successor));
     assertThat(nodes.ask(old, "SAVE")).isEqualTo("OK");

@@ -158,7 +158,7 @@ class ScriptCrashIT {
                 }));
       }
     }
-    return Sample.of(tests, 4).stream();
+    return Sample.of(tests, 7).stream();
   }
 
   private Undisturbed undisturbed(int node) throws IOException {

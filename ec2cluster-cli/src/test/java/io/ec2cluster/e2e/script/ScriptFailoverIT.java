@@ -161,19 +161,6 @@ class ScriptFailoverIT {
   @Test
   @Tag("ci")
   @Tag("full")
-  void aHandoverNeedsNoCommandOnTheCandidate() throws IOException {
-    startAgents();
-
-    nodes.run(11, "handover").expect(0);
-
-    assertThat(nodes.role(12)).contains("primary 2");
-    assertThat(nodes.role(11)).contains("replica 2");
-    assertThat(nodes.node(12).resolve("why")).hasContent("handover i-11");
-  }
-
-  @Test
-  @Tag("ci")
-  @Tag("full")
   void aCommandThatAwaitsTheOfferLeavesItToTheAgent() throws IOException {
     startCluster("automatic");
     nodes.start(11, "agent");
@@ -269,6 +256,7 @@ class ScriptFailoverIT {
 
     assertThat(nodes.role(13)).contains("primary 2");
     assertThat(nodes.role(11)).contains("replica 2");
+    assertThat(nodes.node(13).resolve("why")).hasContent("handover i-11");
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -30,8 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every operation of the role's life, whose process is killed after one of its steps, and run
- * again: it ends like a run that nobody disturbs. The steps are a {@link Sample} of those that the
- * report of such a run lists, finalizers included, so that a new step cannot be forgotten.
+ * again: it ends like a run that nobody disturbs. The report of such a run lists the steps,
+ * finalizers included, so that a new one cannot be forgotten. Of operations and steps, a {@link
+ * Sample} is run.
  */
 @Tag("ci")
 @Tag("full")
@@ -146,104 +148,41 @@ class ScriptLifeCrashIT {
     prepare("11 is gone", "12 was promoted", nodes -> nodes.run(12, "promote").expect(0));
   }
 
+  /** The step of this sample shares no factor with that of the deaths, so each pair has a turn. */
   @TestFactory
-  Stream<DynamicTest> promotion() throws IOException {
-    return deaths(Scene.of("11 is gone", 12, "promote"));
+  List<DynamicContainer> killedOperationEndsLikeAnUndisturbedOne() throws IOException {
+    List<DynamicContainer> all = new ArrayList<>();
+    for (Scene scene : Sample.of(scenes(), 5)) {
+      String name = "%s: %s on %d".formatted(scene.start(), scene.command(), scene.node());
+      all.add(DynamicContainer.dynamicContainer(name, deaths(scene)));
+    }
+    return all;
   }
 
-  @TestFactory
-  Stream<DynamicTest> promotionOfAnother() throws IOException {
-    return deaths(Scene.of("11 is gone", 12, "promote", "--candidate", "i-13"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> promotionThatWaitsForItsOffer() throws IOException {
-    return deaths(
-        Scene.of("three nodes", 12, "promote", "--await-offer", "60s")
+  private static List<Scene> scenes() {
+    String three = "three nodes";
+    return List.of(
+        Scene.of("11 is gone", 12, "promote"),
+        Scene.of("11 is gone", 12, "promote", "--candidate", "i-13"),
+        Scene.of(three, 12, "promote", "--await-offer", "60s")
             // It would not wait for an offer that is there.
-            .followedBy(11, "handover", "--to", "i-12", "--candidate-waits"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> handoverThatCallsTheCandidate() throws IOException {
-    return deaths(Scene.of("three nodes", 11, "handover", "--to", "i-12"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> handoverToAWaitingCandidate() throws IOException {
-    return deaths(
-        Scene.of("three nodes", 11, "handover", "--to", "i-12", "--candidate-waits")
-            .beside(12, "promote", "--await-offer", "60s"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> handoverThatNobodyTakesUp() throws IOException {
-    return deaths(
-        Scene.of(
-                "three nodes",
-                11,
-                "handover",
-                "--to",
-                "i-12",
-                "--candidate-waits",
-                "--deadline",
-                "1s")
-            .endingWith(LATE));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> handoverThatItsCandidateStarts() throws IOException {
-    return deaths(Scene.of("three nodes", 13, "handover", "--to", "i-13"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> handoverThatAThirdNodeStarts() throws IOException {
-    return deaths(Scene.of("three nodes", 13, "handover", "--to", "i-12"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> rejoin() throws IOException {
-    return deaths(Scene.of("12 was promoted", 11, "rejoin"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> departureOfAReplica() throws IOException {
-    return deaths(Scene.of("three nodes", 13, "leave", "--deadline", "1s"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> departureOfTheLast() throws IOException {
-    return deaths(Scene.of("one node", 11, "leave", "--last"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> departureFromThePool() throws IOException {
-    return deaths(Scene.of("three nodes", 13, "pool", "leave"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> returnToThePool() throws IOException {
-    return deaths(Scene.of("13 left the pool", 13, "pool", "join"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> checkThatTakesAnUnfitMemberOut() throws IOException {
-    return deaths(Scene.of("13 does not run", 13, "pool", "check"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> checkThatPutsAFitReplicaIn() throws IOException {
-    return deaths(Scene.of("13 runs outside the pool", 13, "pool", "check"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> checkThatFollowsANewPrimary() throws IOException {
-    return deaths(Scene.of("12 was promoted", 13, "pool", "check"));
-  }
-
-  @TestFactory
-  Stream<DynamicTest> checkThatRemovesATerminatedMember() throws IOException {
-    return deaths(Scene.of("13 is gone", 12, "pool", "check"));
+            .followedBy(11, "handover", "--to", "i-12", "--candidate-waits"),
+        Scene.of(three, 11, "handover", "--to", "i-12"),
+        Scene.of(three, 11, "handover", "--to", "i-12", "--candidate-waits")
+            .beside(12, "promote", "--await-offer", "60s"),
+        Scene.of(three, 11, "handover", "--to", "i-12", "--candidate-waits", "--deadline", "1s")
+            .endingWith(LATE),
+        Scene.of(three, 13, "handover", "--to", "i-13"),
+        Scene.of(three, 13, "handover", "--to", "i-12"),
+        Scene.of("12 was promoted", 11, "rejoin"),
+        Scene.of(three, 13, "leave", "--deadline", "1s"),
+        Scene.of("one node", 11, "leave", "--last"),
+        Scene.of(three, 13, "pool", "leave"),
+        Scene.of("13 left the pool", 13, "pool", "join"),
+        Scene.of("13 does not run", 13, "pool", "check"),
+        Scene.of("13 runs outside the pool", 13, "pool", "check"),
+        Scene.of("12 was promoted", 13, "pool", "check"),
+        Scene.of("13 is gone", 12, "pool", "check"));
   }
 
   private Stream<DynamicTest> deaths(Scene scene) throws IOException {
