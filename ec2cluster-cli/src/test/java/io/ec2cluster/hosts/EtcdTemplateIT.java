@@ -37,7 +37,9 @@ class EtcdTemplateIT {
       List<Host> founders = stack.launch(DATA);
       Host ended = founders.get(0);
       issue(client, ended);
-      etcdctl(client, ended, "put key before");
+      // The client verifies a member whose certificate root has renewed.
+      ended.run("ec2cluster etcd certificates renew --force");
+      assertThat(etcdctl(client, ended, "put key before")).isEqualTo("OK");
       String anybody =
           "etcdctl --cacert /root/tls/authority.pem --endpoints=https://%s:2379 del key";
       assertThat(client.attempt(anybody.formatted(ended.address())).succeeded()).isFalse();
@@ -58,21 +60,6 @@ class EtcdTemplateIT {
       Await.until(() -> assertThat(replacement.run(report)).contains("Writable=1"));
       String list = "aws s3 ls --recursive s3://" + stack.output("SnapshotBucket");
       Await.until(() -> assertThat(client.run(list)).containsPattern("etcd/maindb-.*\\.snapshot"));
-    }
-  }
-
-  @Test
-  @Tag("full")
-  void clientVerifiesAMemberWhoseCertificateRootHasRenewed()
-      throws IOException, InterruptedException {
-    try (Vpc vpc = new Vpc("etcd-certificates")) {
-      Host client = vpc.launch("client");
-      Host member = stack(vpc, client, 1, "yes").launch(DATA).get(0);
-
-      issue(client, member);
-      member.run("ec2cluster etcd certificates renew --force");
-
-      assertThat(etcdctl(client, member, "put key value")).isEqualTo("OK");
     }
   }
 

@@ -19,8 +19,8 @@ class OutsideIT {
   void theApplicationKeepsWritingUntilAllFirstNodesAreGone()
       throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("outside")) {
-      Stack stack =
-          Stack.of(vpc, Engine.POSTGRES, Program.deb(), Map.of("ClientsReachAgents", "yes"));
+      Map<String, String> parameters = Map.of("InstanceCount", "2", "ClientsReachAgents", "yes");
+      Stack stack = Stack.of(vpc, Engine.POSTGRES, Program.deb(), parameters);
       Cluster cluster =
           new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
       Host home = vpc.launch("shop");

@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import io.ec2cluster.hosts.Application.Row;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @OnHosts
 @Timeout(1500)
 @Tag("full")
+@TurnOf(Engine.POSTGRES)
 class PostgresBackupsIT {
   private static final Engine ENGINE = Engine.POSTGRES;
   private static final String PASSWORD = "<(echo " + Stack.APPLICATION_PASSWORD + ")";
@@ -22,7 +24,7 @@ class PostgresBackupsIT {
   @Test
   void aDroppedTableAndALostClusterComeBack() throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("postgres-backups")) {
-      Stack stack = Stack.of(vpc, ENGINE, Program.deb());
+      Stack stack = Stack.of(vpc, ENGINE, Program.deb(), Map.of("InstanceCount", "2"));
       Cluster cluster = new Cluster(vpc, ENGINE, Stack.NAME, stack.launch(ENGINE.dataFolder));
       Host first = cluster.awaitAll();
       Host second;

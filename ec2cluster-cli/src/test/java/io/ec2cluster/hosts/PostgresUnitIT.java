@@ -3,6 +3,7 @@ package io.ec2cluster.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,7 +21,7 @@ class PostgresUnitIT {
   void aReplicaWithClientsStopsWhileItsUnitStillStarts() throws IOException, InterruptedException {
     Engine engine = Engine.POSTGRES;
     try (Vpc vpc = new Vpc("postgres-unit")) {
-      Stack stack = Stack.of(vpc, engine, Program.deb());
+      Stack stack = Stack.of(vpc, engine, Program.deb(), Map.of("InstanceCount", "2"));
       Cluster cluster = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
       Host replica = cluster.nodesBut(cluster.awaitAll()).get(0);
       replica.run("systemctl stop ec2cluster-agent; systemctl stop " + engine.unit);

@@ -5,7 +5,6 @@ import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,13 +27,19 @@ class RandomFaultsIT {
   /** The other stacks have the pooler, and no certificate authority. */
   private static final boolean BY_MANUAL = Debian.CHOSEN == Debian.TRIXIE;
 
-  /** One cluster of each engine, and of each size. The exhaustive run has all four. */
-  static Stream<Arguments> clusters() {
-    return Sample.oneOf(List.of(3, 2)).stream()
-        .flatMap(
-            nodes ->
-                Stream.of(
-                    Arguments.of(Engine.POSTGRES, nodes), Arguments.of(Engine.REDIS, 5 - nodes)));
+  private static final List<Arguments> CLUSTERS =
+      List.of(
+          Arguments.of(Engine.POSTGRES, 2),
+          Arguments.of(Engine.REDIS, 3),
+          Arguments.of(Engine.POSTGRES, 3),
+          Arguments.of(Engine.REDIS, 2));
+
+  /** Grows by one from a cluster's run to its next, so that it skips none of the troubles. */
+  private static final long TURN =
+      Sample.EXHAUSTIVE ? Sample.seed() : Math.floorDiv(Sample.seed() - 1, CLUSTERS.size()) + 1;
+
+  static List<Arguments> clusters() {
+    return Sample.oneOf(CLUSTERS);
   }
 
   @ParameterizedTest(name = "{0}, {1} nodes")
@@ -50,18 +55,19 @@ class RandomFaultsIT {
         JudgedCluster cluster = new JudgedCluster(vpc, engine, nodes, BY_MANUAL)) {
       for (int round = 0; round < SCHEDULES; round++) {
         long seed = Sample.seed() + round;
-        // Commits are strict from the first schedule on whose seed is a multiple of five.
-        if (engine == Engine.POSTGRES && round < 5 && seed % 5 == 0) {
+        long turn = TURN + round;
+        // Commits are strict from the first schedule on whose turn is a multiple of five.
+        if (engine == Engine.POSTGRES && round < 5 && turn % 5 == 0) {
           cluster.makeStrict();
         }
         // In five schedules each, the two clusters of an engine meet all of its troubles.
-        Trouble trouble = troubles.get(Math.floorMod(seed - 1 + 4L * (nodes - 2), troubles.size()));
+        Trouble trouble = troubles.get(Math.floorMod(turn - 1 + 4L * (nodes - 2), troubles.size()));
         System.out.printf("%s, seed %d, %s%n", name, seed, trouble);
         // Each cluster meets other faults, and others again on each release of Debian.
         cluster.meet(
             Hashing.sha256().hashUnencodedChars(name + Debian.CHOSEN + seed).asLong(),
             trouble,
-            seed % 2 == 0);
+            turn % 2 == 0);
       }
     }
   }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 @OnHosts
 @Timeout(1200)
 @Tag("full")
+@TurnOf(Engine.REDIS)
 class RedisBackupsIT {
   private static final Engine ENGINE = Engine.REDIS;
 

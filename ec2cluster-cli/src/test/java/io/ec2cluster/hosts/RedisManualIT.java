@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Redis by the manual. */
 @Tag("full")
+@TurnOf(Engine.REDIS)
 class RedisManualIT extends ByManual {
   private static final String SIGNAL =
       "systemctl kill --kill-whom=main --signal=%s ec2cluster-agent.service";

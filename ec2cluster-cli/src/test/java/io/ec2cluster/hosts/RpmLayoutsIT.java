@@ -41,6 +41,7 @@ class RpmLayoutsIT {
       BiFunction<Node, String, String> write, BiFunction<Node, String, String> read) {}
 
   @Test
+  @TurnOf(Engine.POSTGRES)
   void formerPostgresPrimaryReturnsAsAReplica() throws IOException {
     run(
         Engine.POSTGRES,
@@ -52,6 +53,7 @@ class RpmLayoutsIT {
   }
 
   @Test
+  @TurnOf(Engine.REDIS)
   void formerRedisPrimaryReturnsAsAReplica() throws IOException {
     run(
         Engine.REDIS,

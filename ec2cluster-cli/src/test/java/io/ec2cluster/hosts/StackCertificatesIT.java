@@ -18,6 +18,7 @@ class StackCertificatesIT {
   private static final String PRIMARY = "primary." + Stack.NAME + "." + Vpc.ZONE;
 
   @Test
+  @TurnOf(Engine.REDIS)
   void redisIsVerified() throws IOException, InterruptedException {
     check(
         Engine.REDIS,
@@ -26,6 +27,7 @@ class StackCertificatesIT {
   }
 
   @Test
+  @TurnOf(Engine.POSTGRES)
   void postgresAndItsPoolerAreVerified() throws IOException, InterruptedException {
     check(
         Engine.POSTGRES,

@@ -6,21 +6,28 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A new stack starts from the backups of another, by its parameters alone. */
 @OnHosts
 @Timeout(1200)
 @Tag("full")
 class StackFromBackupsIT {
-  @ParameterizedTest
-  @CsvSource({
-    "POSTGRES, copy, CREATE TABLE written AS SELECT 7 AS number, DROP TABLE written",
-    "REDIS, maindb, SADD written 7, DEL written"
-  })
-  void hasTheDataOfThatTime(Engine engine, String cluster, String write, String mistake)
+  @Test
+  @TurnOf(Engine.POSTGRES)
+  void postgresOfAnotherNameHasTheDataOfThatTime() throws IOException, InterruptedException {
+    String write = "CREATE TABLE written AS SELECT 7 AS number";
+    check(Engine.POSTGRES, "copy", write, "DROP TABLE written");
+  }
+
+  @Test
+  @TurnOf(Engine.REDIS)
+  void redisOfTheSameNameHasTheDataOfThatTime() throws IOException, InterruptedException {
+    check(Engine.REDIS, Stack.NAME, "SADD written 7", "DEL written");
+  }
+
+  private static void check(Engine engine, String cluster, String write, String mistake)
       throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc(engine.id + "-from-backups")) {
       Stack old =

@@ -26,6 +26,7 @@ class TerraformIT {
 
   @Test
   @Tag("full")
+  @TurnOf(Engine.REDIS)
   void redisFailsOver(@TempDir Path folder) throws IOException, InterruptedException {
     failsOver(Engine.REDIS, folder);
   }
@@ -99,10 +100,17 @@ class TerraformIT {
   private static void handOverWithoutAnotherJvm(Host primary, Engine engine) {
     String verdict = "would start as a replica";
     String journal = "journalctl --sync; journalctl -u ec2cluster-agent -u " + engine.unit;
+    String server = "systemctl show -P MainPID " + engine.unit;
+    String before = primary.run(server);
     primary.run("ec2cluster handover");
     assertThat(primary.run(journal))
-        .contains("the command 'handover' of process", "ec2cluster has checked this start")
+        .contains("the command 'handover' of process")
         .doesNotContain(verdict);
+    if (engine == Engine.REDIS) {
+      assertThat(primary.run(server)).as("the server, which is only demoted").isEqualTo(before);
+    } else {
+      assertThat(primary.run(journal)).contains("ec2cluster has checked this start");
+    }
     // The agent would replace a slow start by one of its own.
     primary.run("systemctl stop ec2cluster-agent; systemctl restart " + engine.unit);
     primary.run("systemctl start ec2cluster-agent");
