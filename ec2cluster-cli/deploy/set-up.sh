@@ -3,7 +3,7 @@
 # with 'set -e', and provides those of install.sh. A node of a group also has those of launch.sh, and these parameters:
 #   every engine       GROUP AWS_DEFAULT_REGION engine stack url_suffix ssm_agent table authority zone
 #   Postgres, Redis    cluster zone_id bucket password_parameter application_secret admin_secret certificate_names
-#                      extra_packages failover restore_from restore_to
+#                      member_label extra_packages failover restore_from restore_to
 #   Postgres           postgres_version pooler
 #   Redis              replicas_expected
 #   etcd               etcd_source etcd_version etcd_architecture etcd_checksum regions snapshots record_name
@@ -123,7 +123,8 @@ install_etcd() {
 
 # Writes the node's own file, and version 0 of the cluster's configuration, which counts until the store has one.
 configure_database() {
-  from=''
+  from='' members=''
+  [ -z "$member_label" ] || members="member-name: '$member_label{{n}}.$cluster.$zone'"
   [ -z "$restore_from" ] || [ "$restore_from" = "s3://$bucket/$cluster" ] || from="from: '$restore_from', "
   cat >"$etc/config.yaml" <<END
 cluster: $cluster
@@ -139,6 +140,7 @@ dns:
   zone-id: $zone_id
   primary-name: primary.$cluster.$zone
   replica-name: replica.$cluster.$zone
+  $members
   primary-ttl: 5s
   target: local-ipv4
 $engine:
@@ -174,6 +176,7 @@ END
 }
 
 configure_redis() {
+  echo '  sentinel: {listen: "0.0.0.0:26379"}' >>"$etc/config.yaml"
   echo '  settings: {maxmemory: 60%}' >>"$etc/initial.yaml"
   [ "$replicas_expected" = 0 ] || echo "  replicas-expected: $replicas_expected" >>"$etc/initial.yaml"
 }

@@ -174,6 +174,7 @@ Conditions:
   HasCertificates: !Equals [!Ref Certificates, "yes"]
   HasAlarmTopic: !Not [!Equals [!Ref AlarmTopic, ""]]
   HasReplicas: !Not [!Equals [!Ref InstanceCount, 1]]
+  HasFewNodes: !Or [!Equals [!Ref InstanceCount, 1], !Equals [!Ref InstanceCount, 2], !Equals [!Ref InstanceCount, 3]]
   Restores: !Not [!Equals [!Ref RestoreFrom, ""]]
   MakesDynamoDbEndpoint: !Not [!Equals [!Ref DynamoDbEndpointRouteTables, ""]]
   MakesS3Endpoint: !Not [!Equals [!Ref S3EndpointRouteTables, ""]]
@@ -537,6 +538,21 @@ Resources:
                 Effect: Allow
                 Action: ec2:DescribeInstances
                 Resource: "*"
+        # deploy/iam/member-names.json
+        - PolicyName: member-names
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              - Sid: NameTheMembers
+                Effect: Allow
+                Action: route53:ChangeResourceRecordSets
+                Resource: !Sub "arn:${AWS::Partition}:route53:::hostedzone/${HostedZoneId}"
+                Condition:
+                  ForAllValues:StringLike:
+                    route53:ChangeResourceRecordSetsNormalizedRecordNames: [!Sub "node?.${ClusterName}.${HostedZone}"]
+                  ForAllValues:StringEquals:
+                    route53:ChangeResourceRecordSetsRecordTypes: [A, AAAA, CNAME]
+                    route53:ChangeResourceRecordSetsActions: [CREATE, DELETE]
         # deploy/iam/failover.json
         - PolicyName: failover
           PolicyDocument:
@@ -819,7 +835,7 @@ Resources:
                 program_url='${ProgramUrl}' program_checksum='${ProgramChecksum}'
                 table='${Table}' authority='${Authority}' zone='${HostedZone}'
                 cluster='${ClusterName}' zone_id='${HostedZoneId}' bucket='${Bucket}' password_parameter='${PasswordParameter}'
-                application_secret=$GROUP/app admin_secret=ec2cluster/$GROUP/users/admin certificate_names=''
+                application_secret=$GROUP/app admin_secret=ec2cluster/$GROUP/users/admin certificate_names='' member_label=node
                 extra_packages='${ExtraPackages}' failover='${Failover}' restore_from='${RestoreFrom}' restore_to='${RestoreTo}'
                 postgres_version='${PostgresVersion}' pooler='${Pooler}'
                 # Generated from deploy/install.sh
@@ -957,6 +973,29 @@ Outputs:
     Value: !Sub "primary.${ClusterName}.${HostedZone}"
   ReplicaName:
     Value: !Sub "replica.${ClusterName}.${HostedZone}"
+  UrlForLibpq:
+    Description: For writers with psql, psycopg and all others that use libpq. These URLs do not wait for DNS.
+    Value: !Sub
+      - "postgresql://app@node1.${Domain},node2.${Domain},node3.${Domain},${More}primary.${Domain}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2&keepalives_idle=5&keepalives_interval=2&tcp_user_timeout=10000"
+      - Domain: !Sub "${ClusterName}.${HostedZone}"
+        More: !If [HasFewNodes, "", !Sub "node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone},"]
+  UrlForPgx:
+    Description: It needs the dialer of the recipe in docs/connecting.md.
+    Value: !Sub
+      - "postgresql://app@node1.${Domain},node2.${Domain},node3.${Domain},${More}primary.${Domain}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2"
+      - Domain: !Sub "${ClusterName}.${HostedZone}"
+        More: !If [HasFewNodes, "", !Sub "node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone},"]
+  UrlForPgjdbc:
+    Description: socketTimeout also ends each query that takes over 10 s.
+    Value: !Sub
+      - "jdbc:postgresql://node1.${Domain},node2.${Domain},node3.${Domain},${More}primary.${Domain}/app?sslmode=require&targetServerType=primary&hostRecheckSeconds=0&connectTimeout=2&socketTimeout=10"
+      - Domain: !Sub "${ClusterName}.${HostedZone}"
+        More: !If [HasFewNodes, "", !Sub "node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone},"]
+  UrlForOurDriver:
+    Description: It needs ClientsReachAgents=yes.
+    Value: !Sub
+      - "jdbc:ec2cluster:postgresql://node1.${Domain},node2.${Domain},node3.${Domain},primary.${Domain}/app?sslmode=require"
+      - Domain: !Sub "${ClusterName}.${HostedZone}"
   ApplicationSecret:
     Description: The secret of Secrets Manager with the password of the user app.
     Value: !Sub "${AWS::StackName}/app"

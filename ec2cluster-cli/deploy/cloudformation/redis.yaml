@@ -126,7 +126,7 @@ Parameters:
     Type: String
     Default: "no"
     AllowedValues: ["no", "yes"]
-    Description: yes, those clients also reach port 8008, where the agents tell them who the primary is. It has no password.
+    Description: yes, those clients also reach ports 8008 and 26379, where the agents tell them who the primary is. These have no password.
   PeerSecurityGroup:
     Type: String
     Default: ""
@@ -458,6 +458,28 @@ Resources:
       ToPort: 8008
       SourceSecurityGroupId: !Ref ClientSecurityGroup
 
+  SentinelsFromClientCidr:
+    Type: AWS::EC2::SecurityGroupIngress
+    Condition: CidrReachesAgents
+    Properties:
+      GroupId: !GetAtt MemberSecurityGroup.GroupId
+      Description: clients that are written for Sentinel
+      IpProtocol: tcp
+      FromPort: 26379
+      ToPort: 26379
+      CidrIp: !Ref ClientCidr
+
+  SentinelsFromClientSecurityGroup:
+    Type: AWS::EC2::SecurityGroupIngress
+    Condition: GroupReachesAgents
+    Properties:
+      GroupId: !GetAtt MemberSecurityGroup.GroupId
+      Description: clients that are written for Sentinel
+      IpProtocol: tcp
+      FromPort: 26379
+      ToPort: 26379
+      SourceSecurityGroupId: !Ref ClientSecurityGroup
+
   FromPeer:
     Type: AWS::EC2::SecurityGroupIngress
     Condition: HasPeer
@@ -517,6 +539,21 @@ Resources:
                 Effect: Allow
                 Action: ec2:DescribeInstances
                 Resource: "*"
+        # deploy/iam/member-names.json
+        - PolicyName: member-names
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              - Sid: NameTheMembers
+                Effect: Allow
+                Action: route53:ChangeResourceRecordSets
+                Resource: !Sub "arn:${AWS::Partition}:route53:::hostedzone/${HostedZoneId}"
+                Condition:
+                  ForAllValues:StringLike:
+                    route53:ChangeResourceRecordSetsNormalizedRecordNames: [!Sub "node?.${ClusterName}.${HostedZone}"]
+                  ForAllValues:StringEquals:
+                    route53:ChangeResourceRecordSetsRecordTypes: [A, AAAA, CNAME]
+                    route53:ChangeResourceRecordSetsActions: [CREATE, DELETE]
         # deploy/iam/failover.json
         - PolicyName: failover
           PolicyDocument:
@@ -799,7 +836,7 @@ Resources:
                 program_url='${ProgramUrl}' program_checksum='${ProgramChecksum}'
                 table='${Table}' authority='${Authority}' zone='${HostedZone}'
                 cluster='${ClusterName}' zone_id='${HostedZoneId}' bucket='${Bucket}' password_parameter='${PasswordParameter}'
-                application_secret=$GROUP/app admin_secret=ec2cluster/$GROUP/users/admin certificate_names=''
+                application_secret=$GROUP/app admin_secret=ec2cluster/$GROUP/users/admin certificate_names='' member_label=node
                 extra_packages='${ExtraPackages}' failover='${Failover}' restore_from='${RestoreFrom}' restore_to='${RestoreTo}'
                 replicas_expected='${ReplicasExpected}'
                 # Generated from deploy/install.sh
@@ -937,6 +974,9 @@ Outputs:
     Value: !Sub "primary.${ClusterName}.${HostedZone}"
   ReplicaName:
     Value: !Sub "replica.${ClusterName}.${HostedZone}"
+  Sentinels:
+    Description: For clients that are written for Sentinel, with ClientsReachAgents=yes. The master has the name of the cluster.
+    Value: !Sub "node1.${ClusterName}.${HostedZone}:26379,node2.${ClusterName}.${HostedZone}:26379,node3.${ClusterName}.${HostedZone}:26379"
   ApplicationSecret:
     Description: The secret of Secrets Manager with the password of the user app.
     Value: !Sub "${AWS::StackName}/app"

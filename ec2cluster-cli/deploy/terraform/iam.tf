@@ -6,13 +6,14 @@ locals {
 
   # The documented policies, with their placeholders replaced.
   documented = {
-    for name in [var.engine, "failover", "backup", "cluster-config", "ssm-agent"] :
+    for name in [var.engine, "member-names", "failover", "backup", "cluster-config", "ssm-agent"] :
     name => replace(file("${path.module}/../iam/${name}.json"), "arn:aws:", "${local.arn}:")
   }
   policies = merge(
     {
       (var.engine) = replace(replace(replace(local.documented[var.engine],
       "PRIMARY", local.primary_name), "REPLICA", local.replica_name), "ZONE", var.hosted_zone.zone_id)
+      member-names   = replace(replace(local.documented.member-names, "MEMBERS", "node?.${var.name}.${local.zone}"), "ZONE", var.hosted_zone.zone_id)
       failover       = replace(replace(local.documented.failover, "CLUSTER", var.name), "REGION:ACCOUNT:table/TABLE", "${local.location}:table/${aws_dynamodb_table.heartbeats.name}")
       backup         = replace(replace(local.documented.backup, "PREFIX", var.name), "BUCKET", local.bucket)
       cluster-config = replace(replace(local.documented.cluster-config, "PREFIX", local.store), "BUCKET", local.bucket)

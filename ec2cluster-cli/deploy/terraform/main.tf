@@ -43,7 +43,10 @@ locals {
   zone         = trimsuffix(var.hosted_zone.name, ".")
   primary_name = "primary.${var.name}.${local.zone}"
   replica_name = "replica.${var.name}.${local.zone}"
+  member_names = [for n in range(1, max(3, var.instance_count) + 1) : "node${n}.${var.name}.${local.zone}"]
   node_tags    = merge(var.tags, { Name = var.name, "ec2cluster:group" = var.name })
+
+  sentinel_port = 26379
 
   # set-up.sh lists them. The validations of the variables admit no quote.
   parameters = {
@@ -56,6 +59,7 @@ locals {
     engine             = var.engine
     extra_packages     = join(" ", var.extra_packages)
     failover           = var.failover
+    member_label       = "node"
     password_parameter = aws_ssm_parameter.members.name
     pooler             = var.pooler ? "yes" : "no"
     postgres_version   = local.debian == 12 ? 15 : 17
@@ -128,6 +132,18 @@ resource "aws_security_group" "nodes" {
     self            = true
     cidr_blocks     = var.clients_reach_agents ? var.client_cidrs : []
     security_groups = concat(var.clients_reach_agents ? var.client_security_group_ids : [], var.peer_security_group_ids, aws_security_group.load_balancer[*].id)
+  }
+
+  dynamic "ingress" {
+    for_each = var.engine == "redis" && var.clients_reach_agents ? [local.sentinel_port] : []
+    content {
+      description     = "clients of Sentinel"
+      protocol        = "tcp"
+      from_port       = ingress.value
+      to_port         = ingress.value
+      cidr_blocks     = var.client_cidrs
+      security_groups = var.client_security_group_ids
+    }
   }
 
   egress {

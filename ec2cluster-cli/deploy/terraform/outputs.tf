@@ -8,6 +8,28 @@ output "replica_name" {
   value       = local.replica_name
 }
 
+output "member_names" {
+  description = "The members' DNS names, which no change of primary touches."
+  value       = local.member_names
+}
+
+locals {
+  hosts = join(",", concat(local.member_names, [local.primary_name]))
+  url   = "postgresql://app@${local.hosts}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2"
+}
+
+output "connection_strings" {
+  description = "For writers that do not wait for DNS, by client. driver and sentinels need clients_reach_agents."
+  value = var.engine == "postgres" ? tomap({
+    libpq  = "${local.url}&keepalives_idle=5&keepalives_interval=2&tcp_user_timeout=10000"
+    pgx    = local.url
+    pgjdbc = "jdbc:postgresql://${local.hosts}/app?sslmode=require&targetServerType=primary&hostRecheckSeconds=0&connectTimeout=2&socketTimeout=10"
+    driver = "jdbc:ec2cluster:postgresql://${local.hosts}/app?sslmode=require"
+    }) : tomap({
+    sentinels = join(",", [for name in local.member_names : "${name}:${local.sentinel_port}"])
+  })
+}
+
 output "port" {
   description = "The engine's port."
   value       = local.port

@@ -100,7 +100,7 @@ variable "client_security_group_ids" {
 }
 
 variable "clients_reach_agents" {
-  description = "Whether clients also reach port 8008, where the agents name the primary and serve metrics. It has no password."
+  description = "Whether clients also reach port 8008, where the agents name the primary and serve metrics, and with Redis port 26379, where they answer as Sentinels. Neither has a password."
   type        = bool
   default     = false
   nullable    = false

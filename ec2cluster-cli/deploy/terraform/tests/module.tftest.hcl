@@ -106,11 +106,11 @@ run "policies_name_only_this_cluster" {
   command = plan
 
   assert {
-    condition     = keys(aws_iam_role_policy.node) == ["backup", "cluster-config", "failover", "node", "postgres", "ssm-agent"]
-    error_message = "The role must have these six policies."
+    condition     = keys(aws_iam_role_policy.node) == ["backup", "cluster-config", "failover", "member-names", "node", "postgres", "ssm-agent"]
+    error_message = "The role must have these seven policies."
   }
   assert {
-    condition     = length(regexall("CLUSTER|ZONE|PRIMARY|REPLICA|REGION|ACCOUNT|TABLE|BUCKET|PREFIX|arn:aws:", join("", values(local.policies)))) == 0
+    condition     = length(regexall("CLUSTER|ZONE|PRIMARY|REPLICA|MEMBERS|REGION|ACCOUNT|TABLE|BUCKET|PREFIX|arn:aws:", join("", values(local.policies)))) == 0
     error_message = "A placeholder or the wrong partition is left in a policy."
   }
   assert {
@@ -124,6 +124,7 @@ run "policies_name_only_this_cluster" {
       "\"arn:aws-cn:s3:::maindb-backups-1/_config/maindb/*\"",
       "\"arn:aws-cn:secretsmanager:cn-north-1:123456789012:secret:ec2cluster/maindb/users/*\"",
       "\"arn:aws-cn:s3:::programs/ec2cluster.deb\"",
+      "\"node?.maindb.example.org\"",
     ] : strcontains(join("", values(local.policies)), text)])
     error_message = "The policies must name the cluster's records, table, backups and program."
   }
@@ -170,7 +171,7 @@ run "redis_with_options" {
     error_message = "Only the named service must get an endpoint."
   }
   assert {
-    condition     = { for rule in aws_security_group.nodes.ingress : rule.from_port => one(rule.cidr_blocks) } == { 6379 = "10.0.0.0/16", 7379 = tostring(null), 8008 = "10.0.0.0/16" }
+    condition     = { for rule in aws_security_group.nodes.ingress : rule.from_port => one(rule.cidr_blocks) } == { 6379 = "10.0.0.0/16", 7379 = tostring(null), 8008 = "10.0.0.0/16", 26379 = "10.0.0.0/16" }
     error_message = "Clients must reach Redis and the agents, and not the port of a former primary."
   }
 }

@@ -13,6 +13,7 @@
 #  zone-id: Z0123456789ABC
 #  primary-name: "primary.{{cluster}}.example.com"
 #  replica-name: "replica.{{cluster}}.example.com"
+#  member-name: "node{{n}}.{{cluster}}.example.com"
 
 #postgres:
 #  password-file: /etc/ec2cluster/postgres.password

@@ -3,6 +3,7 @@ package io.ec2cluster.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Hosts that are one cluster of Postgres or Redis, as its operator sees it.
@@ -18,6 +19,19 @@ record Cluster(Vpc vpc, Engine engine, String name, List<Host> nodes) {
 
   String replicaName() {
     return "replica.%s.%s".formatted(name, Vpc.ZONE);
+  }
+
+  /** The hosts that the resolver gives for the first three members' names, in their order. */
+  List<Host> named() {
+    return Stream.of("node1", "node2", "node3")
+        .flatMap(label -> vpc.lookUp(primaryName().replace("primary", label)).stream())
+        .toList();
+  }
+
+  /** Waits until each of three nodes has a name, and returns them as {@link #named} does. */
+  List<Host> awaitMemberNames() {
+    Await.until(() -> assertThat(named()).containsExactlyInAnyOrderElementsOf(nodes));
+    return named();
   }
 
   /** The node that the primary's name leads to. */

@@ -9,7 +9,9 @@ import io.ec2cluster.e2e.clients.RunningWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -50,9 +52,12 @@ abstract class CommonClients {
   @Timeout(1200)
   void launch() throws IOException, InterruptedException {
     vpc = new Vpc(engine.id + "-clients", DNS_DELAY);
-    Stack stack = Stack.of(vpc, engine, Program.deb(), Stack.pooled(engine));
+    Map<String, String> parameters = new HashMap<>(Stack.pooled(engine));
+    parameters.put("ClientsReachAgents", "yes");
+    Stack stack = Stack.of(vpc, engine, Program.deb(), parameters);
     cluster = new Cluster(vpc, engine, Stack.NAME, stack.launch(engine.dataFolder));
     vpc.awaitName(cluster.replicaName());
+    cluster.awaitMemberNames();
   }
 
   @AfterEach
@@ -92,7 +97,9 @@ abstract class CommonClients {
 
   @Test
   void withItsRecipeEachWritesSoonAfterASilentDeath() throws Exception {
-    Host first = start(clients, Mode.RECIPE, port);
+    List<Client> all = new ArrayList<>(clients);
+    all.addAll(engine == Engine.REDIS ? Client.sentinel() : List.of());
+    Host first = start(all, Mode.RECIPE, port);
 
     first.cutPower();
 
@@ -105,6 +112,9 @@ abstract class CommonClients {
       System.out.println("first writes after a takeover's new address: " + delays);
       assertThat(delays)
           .allSatisfy((client, delay) -> assertThat(delay).as("%s", client).isLessThan(RECOVERY));
+      assertThat(Maps.filterKeys(delays, Client::listsMembers))
+          .as("those that do not wait for DNS")
+          .allSatisfy((client, delay) -> assertThat(delay).as("%s", client).isNegative());
     } finally {
       first.boot();
     }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 @Tag("full")
+@TurnOf(Engine.POSTGRES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PostgresClientsIT extends CommonClients {
   private static final int HANDOVERS = Sample.EXHAUSTIVE ? 10 : 1;

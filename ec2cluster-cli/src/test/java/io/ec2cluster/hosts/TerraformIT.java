@@ -70,6 +70,7 @@ class TerraformIT {
       try (Application application =
           new Application(cluster, vpc.launch("application"), password)) {
         application.awaitWriteTo(founder);
+        List<Host> named = cluster.awaitMemberNames();
         checkDiskReport(founder);
         handOverWithoutAnotherJvm(founder, engine);
         Host first = cluster.awaitSuccessorOf(founder);
@@ -78,12 +79,30 @@ class TerraformIT {
         first.cutPower();
         Host second = cluster.awaitSuccessorOf(first);
         application.awaitWriteTo(second);
+        assertThat(cluster.named()).as("after two changes of primary").isEqualTo(named);
         if (engine == Engine.POSTGRES) {
+          checkListOfNames(project, second, password);
           checkPooler(second, password);
         }
         application.assertNeverTwoWriters();
       }
     }
+  }
+
+  /** Without the primary name, and with certificates that are verified against the other names. */
+  private static void checkListOfNames(TerraformProject project, Host primary, String password)
+      throws IOException, InterruptedException {
+    String url = project.output("connection_strings/libpq").replaceFirst(",primary[^/]*", "");
+
+    assertThat(
+            primary.run(
+                "PGPASSWORD=%s PGSSLROOTCERT=$(echo /var/lib/postgresql/*/main.ec2cluster-tls/authority.pem) psql -XAtc 'SELECT inet_server_addr()' '%s'"
+                    .formatted(password, url.replace("sslmode=require", "sslmode=verify-full"))))
+        .isEqualTo(primary.address());
+    Await.until(
+        () ->
+            assertThat(primary.run("curl -fsS localhost:8008/overview"))
+                .contains(url.substring(url.indexOf('@'), url.indexOf("/app?")) + ",primary."));
   }
 
   /** Under its own unit and the node's role, and without the AWS CLI. */

@@ -79,7 +79,7 @@ public final class TerraformProject {
 
   /** One of the module's outputs. */
   public String output(String name) throws IOException {
-    return new JsonMapper().readTree(state()).at("/outputs/cluster/value").required(name).asText();
+    return new JsonMapper().readTree(state()).requiredAt("/outputs/cluster/value/" + name).asText();
   }
 
   /** Runs the AWS CLI against the same moto, and returns its answer as text. */

@@ -261,8 +261,10 @@ public record ClusterSettings(
           Optional<Boolean> privateZone,
       @Setting("name of the primary, a template") Optional<Template> primaryName,
       @Setting("name of the replica pool, a template") Optional<Template> replicaName,
-      @Setting(value = "TTL of both names", defaultValue = "60s") Duration ttl,
-      @Setting("TTL of the primary name") Optional<Duration> primaryTtl,
+      @Setting("numbered name of each member, a template with the variable n")
+          Optional<Template> memberName,
+      @Setting(value = "TTL of all names", defaultValue = "60s") Duration ttl,
+      @Setting("TTL of the primary name and the members' names") Optional<Duration> primaryTtl,
       @Setting("TTL of the pool's records") Optional<Duration> replicaTtl,
       @Setting(
               "what is published: public-hostname, local-hostname, public-ipv4, local-ipv4 or a template")
@@ -279,6 +281,11 @@ public record ClusterSettings(
       if (zoneId.isPresent() && zone.isPresent()) {
         throw new InvalidSettingException(
             "zone", "found beside zone-id, expected one of zone-id and zone: remove the other");
+      }
+      if (memberName.isPresent() && replicaName.isEmpty()) {
+        throw new InvalidSettingException(
+            "member-name",
+            "found it without replica-name, expected that beside it: its pool lists the members");
       }
       if (weight < 0 || weight > LARGEST_WEIGHT) {
         throw new InvalidSettingException(
@@ -305,6 +312,7 @@ public record ClusterSettings(
           Optional.empty(),
           Optional.of(Template.of(primaryName)),
           replicaName.map(Template::of),
+          Optional.empty(),
           Duration.ofSeconds(60),
           Optional.empty(),
           Optional.empty(),

@@ -30,6 +30,7 @@ public final class ClusterSettingsBuilder {
   private Optional<String> zone = Optional.empty();
   private Optional<Template> primaryName = Optional.empty();
   private Optional<Template> replicaName = Optional.empty();
+  private Optional<Template> memberName = Optional.empty();
   private Optional<Template> target = Optional.empty();
   private Duration ttl = DEFAULTS.dns().ttl();
   private String table = DEFAULTS.coordination().table();
@@ -102,6 +103,12 @@ public final class ClusterSettingsBuilder {
   /** The name of the replica pool, a template. */
   public ClusterSettingsBuilder replicaName(String name) {
     replicaName = Optional.of(Template.of(name));
+    return this;
+  }
+
+  /** The numbered name of each member, a template with the variable {@code n}. */
+  public ClusterSettingsBuilder memberName(String name) {
+    memberName = Optional.of(Template.of(name));
     return this;
   }
 
@@ -184,6 +191,7 @@ public final class ClusterSettingsBuilder {
             dns.privateZone(),
             primaryName,
             replicaName,
+            memberName,
             ttl,
             dns.primaryTtl(),
             dns.replicaTtl(),

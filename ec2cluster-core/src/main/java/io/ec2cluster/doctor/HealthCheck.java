@@ -92,6 +92,8 @@ public enum HealthCheck {
   DNS_OUTDATED(Severity.PROBLEM, "start the agents, and run 'ec2cluster doctor'"),
   /** A node may not change the cluster's DNS names. */
   DNS_DENIED(Severity.PROBLEM, "let the nodes' IAM role change these names in this zone"),
+  /** The primary cannot write the members' names, so clients that list them wait for DNS. */
+  MEMBER_NAMES_OUTDATED(Severity.WARNING, "give the nodes' IAM role the policy member-names.json"),
   /** Failover is automatic, and does not arm because the role record is in Route 53. */
   ROLE_IN_ZONE(Severity.PROBLEM, "run 'ec2cluster lease move --to table'"),
   /** A password's secret is deleted, invalid, or may not be read. */

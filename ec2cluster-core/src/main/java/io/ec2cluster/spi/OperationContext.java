@@ -5,6 +5,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Template;
 import io.ec2cluster.coordination.Coordination;
+import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.role.RoleNames;
@@ -40,6 +41,14 @@ public interface OperationContext {
 
   /** The cluster's names. */
   RoleNames names();
+
+  /**
+   * Every numbered name that a member can get, from number 1 on. Empty without {@code
+   * dns.member-name}.
+   */
+  default List<DnsName> memberNames() {
+    return List.of();
+  }
 
   /**
    * The record sets of the replica pool, read now from where they are kept: the zone may only be a

@@ -61,6 +61,17 @@ public interface RoleEngine extends EngineModule {
   }
 
   /**
+   * The same for clients that take a list of hosts, if the cluster has {@code dns.member-name}. By
+   * default there are none.
+   *
+   * @param members the members' names
+   */
+  default Map<String, String> listConnectionStrings(
+      OperationContext context, List<String> members, int port) {
+    return Map.of();
+  }
+
+  /**
    * Lets {@code config check} refuse what {@code init} would, beyond what the settings' constructor
    * can tell. Asks no server. Does nothing by default.
    *

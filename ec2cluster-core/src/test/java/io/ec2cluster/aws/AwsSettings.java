@@ -53,6 +53,7 @@ final class AwsSettings {
         base.privateZone(),
         base.primaryName(),
         base.replicaName(),
+        base.memberName(),
         base.ttl(),
         base.primaryTtl(),
         base.replicaTtl(),

@@ -17,6 +17,7 @@ import io.ec2cluster.postgres.internal.access.PostgresSharedKeys;
 import io.ec2cluster.postgres.internal.access.RemovedSettingWarnings;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.backup.WalReserve;
+import io.ec2cluster.postgres.internal.connection.ConnectionStrings;
 import io.ec2cluster.postgres.internal.format.RecoveryTemplate;
 import io.ec2cluster.postgres.internal.migration.MigrationOperations;
 import io.ec2cluster.postgres.internal.pooler.BuiltInPooler;
@@ -164,6 +165,12 @@ public final class PostgresEngine implements RoleEngine {
       hosts.put("Writers, through the pooler", writers + ":" + settings.poolerPort());
     }
     return Maps.transformValues(hosts, host -> "postgresql://USER@" + host + rest);
+  }
+
+  @Override
+  public Map<String, String> listConnectionStrings(
+      OperationContext context, List<String> members, int port) {
+    return ConnectionStrings.of(context, members, port);
   }
 
   @Override

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
@@ -137,6 +138,22 @@ public final class RedisEngine implements RoleEngine {
     return Maps.transformValues(
         RoleEngine.super.connectionStrings(context, writers, readers, port),
         host -> scheme + login + host);
+  }
+
+  @Override
+  public Map<String, String> listConnectionStrings(
+      OperationContext context, List<String> members, int port) {
+    return context
+        .settings(RedisSettings.class)
+        .sentinel()
+        .map(
+            sentinel ->
+                Map.of(
+                    "Sentinels of the master " + sentinel.name().orElse(context.cluster()),
+                    members.stream()
+                        .map(name -> name + ":" + sentinel.address().getPort())
+                        .collect(Collectors.joining(","))))
+        .orElse(Map.of());
   }
 
   @Override

@@ -28,7 +28,11 @@ public enum Client {
   REDIS_PY("redis-py", "redis-py.py"),
   IOREDIS("ioredis", "ioredis.js"),
   GO_REDIS("go-redis", "go-redis.go"),
-  LETTUCE("Lettuce", "lettuce.java");
+  LETTUCE("Lettuce", "lettuce.java"),
+  REDIS_PY_SENTINEL("redis-py with Sentinel", "redis-py.py"),
+  IOREDIS_SENTINEL("ioredis with Sentinel", "ioredis.js"),
+  GO_REDIS_SENTINEL("go-redis with Sentinel", "go-redis.go"),
+  LETTUCE_SENTINEL("Lettuce with Sentinel", "lettuce.java");
 
   /** What the writers need in Postgres's database "app". */
   public static final String TABLE = "CREATE TABLE written (client text)";
@@ -56,14 +60,24 @@ public enum Client {
     return List.of(REDIS_PY, IOREDIS, GO_REDIS, LETTUCE);
   }
 
+  /** These have only a recipe, and need the members' names and the agents as Sentinels. */
+  public static List<Client> sentinel() {
+    return List.of(REDIS_PY_SENTINEL, IOREDIS_SENTINEL, GO_REDIS_SENTINEL, LETTUCE_SENTINEL);
+  }
+
+  /** Whether its recipe lists the members' names. */
+  public boolean listsMembers() {
+    return this != NODE_POSTGRES && !redis().contains(this);
+  }
+
   /** Builds its writer, which needs the package registries the first time. */
   public ProcessBuilder writer(Mode mode, String primaryName, int port, String password) {
     try {
       String text =
           source(mode)
               .replaceAll("\\b(5432|6379)\\b", Integer.toString(port))
-              .replace(HostsFile.PRIMARY, primaryName)
-              .replace(HostsFile.REPLICA, primaryName.replace("primary.", "replica."));
+              .replace(
+                  HostsFile.PRIMARY.replace("primary", ""), primaryName.replace("primary", ""));
       Path all = Files.createDirectories(Path.of("target", "clients").toAbsolutePath());
       Path folder = Files.createTempDirectory(all, this + "-" + mode + "-");
       ProcessBuilder writer =

@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The recipes of docs/connecting.md, as they stand there, against real clusters. Each test has a
- * thread of its own, which it moves into a new network namespace.
+ * The recipes of docs/connecting.md, as they stand there, against real clusters without the
+ * members' names, so that a list falls back on the primary name. Each test has a thread of its own,
+ * which it moves into a new network namespace.
  */
 @Tag("ci")
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -70,7 +71,7 @@ class RecipesIT {
   @Test
   @Tag("full")
   void eachWritesSoonAfterItLearnsTheSuccessorOfASilentPrimary() throws Exception {
-    setUp(EnumSet.allOf(Client.class));
+    setUp(allBut());
     HostsFile prompt = resolver("prompt", FIRST);
     HostsFile late = resolver("late", FIRST);
     Map<Client, RunningWriter> toldAtOnce = start(prompt);
@@ -152,8 +153,10 @@ class RecipesIT {
                             .isLessThanOrEqualTo(writer.failuresAfter(Instant.MIN).size() + 2)));
   }
 
-  private static Set<Client> allBut(Client one, Client other) {
-    return EnumSet.complementOf(EnumSet.of(one, other));
+  private static Set<Client> allBut(Client... some) {
+    Set<Client> all = EnumSet.complementOf(EnumSet.copyOf(Client.sentinel()));
+    all.removeAll(List.of(some));
+    return all;
   }
 
   private void setUp(Collection<Client> clients) throws IOException, SQLException {

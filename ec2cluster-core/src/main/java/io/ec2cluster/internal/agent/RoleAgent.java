@@ -35,6 +35,7 @@ import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.monitor.ServerSampler;
 import io.ec2cluster.internal.agent.monitor.SiblingSampler;
 import io.ec2cluster.internal.agent.overview.ClusterCollector;
+import io.ec2cluster.internal.agent.pool.MemberNameLoop;
 import io.ec2cluster.internal.agent.pool.PoolWatch;
 import io.ec2cluster.internal.agent.rules.NodeRules;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot.Request;
@@ -234,6 +235,10 @@ final class RoleAgent {
       PoolWatch pool =
           new PoolWatch(engine, samples, SampleMaxAges.of(settings.agent()), time, log);
       loops.add(loop("pool", pool::round, pool::awaitNextRound));
+    }
+    if (!engine.context().memberNames().isEmpty()) {
+      MemberNameLoop names = new MemberNameLoop(engine.context(), samples, this::knownMembers, log);
+      loops.add(loop("names", names::round, names::awaitNextRound));
     }
     if (settings.agent().openToNetwork() || failover.isPresent()) {
       loops.add(loop("siblings", siblings::round, siblings::awaitNextRound));

@@ -54,6 +54,7 @@ public final class ClusterSettingsValidator {
     rules.checkZone();
     rules.checkName("primary-name", settings.dns().primaryName());
     rules.checkName("replica-name", settings.dns().replicaName());
+    rules.checkName("member-name", settings.dns().memberName());
     settings.dns().target().ifPresent(rules::checkTarget);
   }
 

@@ -231,6 +231,12 @@ public abstract class GroupTemplateContract {
                 "none"));
 
     assertThat(made.policy(engine()).statements()).isEqualTo(documented.statements());
+    assertThat(made.policy("member-names").statements())
+        .isEqualTo(
+            IamPolicy.read(
+                    DEPLOY.resolve("iam/member-names.json"),
+                    Map.of("ZONE", "Z0123456789ABC", "MEMBERS", "node?.maindb.example.org"))
+                .statements());
     String table = configuration(made.userData(), directory).cluster().coordination().table();
     assertThat(made.policy("failover").statements())
         .isEqualTo(
@@ -443,6 +449,8 @@ public abstract class GroupTemplateContract {
     assertThat(cluster.cluster()).contains("maindb");
     assertThat(cluster.engine()).contains(engine());
     assertThat(cluster.dns().zoneId()).contains("Z0123456789ABC");
+    assertThat(cluster.dns().memberName().orElseThrow().text())
+        .isEqualTo("node{{n}}.maindb.example.org");
     assertThat(cluster.aws().tagRole()).isTrue();
     assertThat(cluster.failover()).isEqualTo(FailoverPolicy.AUTOMATIC);
     assertThat(cluster.agent().listen()).isEqualTo("0.0.0.0:" + AGENT);

@@ -3,12 +3,15 @@ package io.ec2cluster.internal.agent.overview;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.health.status.StatusSnapshot;
+import io.ec2cluster.internal.store.MemberNames;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.StatusReport;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How clients connect.
@@ -35,14 +38,28 @@ record ConnectionModel(List<Way> ways, boolean byAddress) {
         .map(RoleRecord::owner)
         .map(
             owner ->
-                engine.connectionStrings(
-                    context,
-                    local ? owner.address() : context.names().primary().text(),
-                    readers,
-                    owner.port()))
-        .map(
-            urls ->
-                urls.entrySet().stream().map(url -> new Way(url.getKey(), url.getValue())).toList())
+                Stream.of(
+                        local
+                            ? Map.<String, String>of()
+                            : lists(context, engine, status, owner.port()),
+                        engine.connectionStrings(
+                            context,
+                            local ? owner.address() : context.names().primary().text(),
+                            readers,
+                            owner.port()))
+                    .flatMap(urls -> urls.entrySet().stream())
+                    .map(url -> new Way(url.getKey(), url.getValue()))
+                    .toList())
         .map(ways -> new ConnectionModel(ways, local));
+  }
+
+  private static Map<String, String> lists(
+      OperationContext context, RoleEngine engine, StatusSnapshot status, int port) {
+    List<String> names =
+        context.memberNames().stream()
+            .limit(MemberNames.listed(status.report().members().size()))
+            .map(DnsName::text)
+            .toList();
+    return names.isEmpty() ? Map.of() : engine.listConnectionStrings(context, names, port);
   }
 }

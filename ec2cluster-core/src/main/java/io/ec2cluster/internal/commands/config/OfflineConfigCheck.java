@@ -79,6 +79,7 @@ public final class OfflineConfigCheck {
     checkZone(dns);
     dns.primaryName().ifPresent(name -> checkTemplate("dns.primary-name", name, OF_A_NODE));
     dns.replicaName().ifPresent(name -> checkTemplate("dns.replica-name", name, OF_A_NODE));
+    dns.memberName().ifPresent(this::checkMemberName);
     dns.target().ifPresent(target -> checkTemplate("dns.target", target, WITH_NAMES));
     if (problems.isEmpty()) {
       checkNames(dns);
@@ -121,6 +122,16 @@ public final class OfflineConfigCheck {
           () ->
               ClusterDnsNames.of(
                   dns, name -> Templates.render(name, settings.templateSyntax(), known)));
+    }
+  }
+
+  private void checkMemberName(Template name) {
+    String key = "dns.member-name";
+    checkTemplate(key, name, Sets.union(OF_A_NODE, Set.of(ClusterDnsNames.NUMBER)));
+    if (problems.isEmpty() && !variablesIn(name, OF_A_NODE).contains(ClusterDnsNames.NUMBER)) {
+      problems.add(
+          ConfigurationProblem.of(
+              name.origin(), key, SafeText.of(name.text()), ClusterDnsNames.NUMBERED_NAME));
     }
   }
 

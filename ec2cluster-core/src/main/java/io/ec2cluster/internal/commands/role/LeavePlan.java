@@ -19,6 +19,7 @@ import io.ec2cluster.internal.primary.steps.ManualPoolExclusion;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.steps.StoredRoleState;
 import io.ec2cluster.internal.primary.transfer.HandoverPlan;
+import io.ec2cluster.internal.store.MemberNames;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.internal.store.PoolDeparture;
 import io.ec2cluster.internal.store.RoleStorage;
@@ -325,8 +326,15 @@ final class LeavePlan {
         .steps(node.stop())
         // The agent starts the pooler again for as long as the server runs.
         .steps(drain(false))
-        .step(dissolving())
-        .step(noMember());
+        .step(dissolving());
+    if (!context.memberNames().isEmpty() && RoleStorage.of(context).forwardsTo().isEmpty()) {
+      plan.step(
+          Step.named("remove the members' names")
+              .description(
+                  "Delete " + context.memberNames().get(0) + " and the names that follow it")
+              .action(step -> MemberNames.of(context).remove()));
+    }
+    plan.step(noMember());
   }
 
   private Step dissolving() {

@@ -8,6 +8,7 @@ import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.os.password.Passwords;
+import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.store.DnsPermission;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
@@ -53,7 +54,11 @@ public final class NodeChecks {
   public List<HealthFinding> run(boolean primary) {
     String on = "on " + context.cloud().metadata().instanceId() + " ";
     return Stream.<Supplier<List<HealthFinding>>>of(
-            node::nodeFindings, this::secrets, this::dns, primary ? this::backups : List::of)
+            node::nodeFindings,
+            this::secrets,
+            this::dns,
+            primary ? this::backups : List::of,
+            primary ? this::memberNames : List::of)
         .flatMap(check -> attempt(check).stream())
         .map(finding -> finding.withMessage(on + finding.message()))
         .toList();
@@ -81,6 +86,16 @@ public final class NodeChecks {
 
   private List<HealthFinding> dns() {
     return new DnsPermission(context).finding().stream().toList();
+  }
+
+  private List<HealthFinding> memberNames() {
+    return NodeFile.MEMBER_NAMES_FAILURE.of(context).find().stream()
+        .filter(any -> context.settings().dns().memberName().isPresent())
+        .map(
+            why ->
+                HealthCheck.MEMBER_NAMES_OUTDATED.saying(
+                    "the members' names cannot be written, so a failover may wait for DNS: " + why))
+        .toList();
   }
 
   private List<HealthFinding> backups() {

@@ -95,6 +95,8 @@ public enum NodeFile {
    * answer.
    */
   DNS_DENIED,
+  /** Why this node, as the primary, could not write the members' names. */
+  MEMBER_NAMES_FAILURE,
 
   /**
    * Which server belongs to the cluster; the engine's id precedes the extension. Emptied by {@code

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.os.tls;
 
+import com.google.common.collect.Streams;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.role.RoleNames;
 import io.ec2cluster.spi.OperationContext;
@@ -14,7 +15,8 @@ public interface TlsServer {
   /** The cluster's names; by default the primary name and the replica name. */
   default List<String> names(OperationContext context) {
     RoleNames names = context.names();
-    return Stream.concat(Stream.of(names.primary()), names.replica().stream())
+    return Streams.concat(
+            Stream.of(names.primary()), names.replica().stream(), context.memberNames().stream())
         .map(DnsName::text)
         .toList();
   }

@@ -7,6 +7,7 @@ import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Template;
+import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.os.host.StateDirectory;
 import io.ec2cluster.internal.settings.template.Templates;
@@ -41,6 +42,7 @@ public final class NodeContext implements OperationContext, SharedBackEnd.User {
   private final PlanExecution execution;
   private final Supplier<String> cluster;
   private final Supplier<RoleNames> names;
+  private final Supplier<List<DnsName>> memberNames;
   private final Supplier<Map<String, String>> variables;
   private volatile Optional<RoleStorage> storage = Optional.empty();
   private volatile boolean nodeKnown;
@@ -77,7 +79,11 @@ public final class NodeContext implements OperationContext, SharedBackEnd.User {
     this.execution = execution;
     this.cluster =
         Suppliers.memoize(() -> ClusterNameResolver.of(settings, () -> cloud().metadata()));
-    this.names = Suppliers.memoize(() -> ClusterDnsNames.of(settings.dns(), this::renderName));
+    this.names =
+        Suppliers.memoize(
+            () -> ClusterDnsNames.of(settings.dns(), name -> renderName(name, Map.of())));
+    this.memberNames =
+        Suppliers.memoize(() -> ClusterDnsNames.members(settings.dns(), this::renderName));
     this.variables = Suppliers.memoize(this::allVariables);
   }
 
@@ -120,6 +126,11 @@ public final class NodeContext implements OperationContext, SharedBackEnd.User {
   }
 
   @Override
+  public List<DnsName> memberNames() {
+    return memberNames.get();
+  }
+
+  @Override
   public ClusterSettings settings() {
     return settings;
   }
@@ -136,9 +147,7 @@ public final class NodeContext implements OperationContext, SharedBackEnd.User {
 
   @Override
   public String render(Template template, Map<String, String> more) {
-    Map<String, String> all =
-        ImmutableMap.<String, String>builder().putAll(variables()).putAll(more).buildKeepingLast();
-    return Templates.render(template, settings.templateSyntax(), all);
+    return render(template, variables(), more);
   }
 
   @Override
@@ -207,13 +216,19 @@ public final class NodeContext implements OperationContext, SharedBackEnd.User {
   }
 
   /** The templates of the names can use only the metadata, the user data and the cluster's name. */
-  private String renderName(Template template) {
+  private String renderName(Template template, Map<String, String> more) {
     try {
-      return Templates.render(template, settings.templateSyntax(), Map.of("cluster", cluster()));
+      return render(template, Map.of("cluster", cluster()), more);
     } catch (UsageException needsMore) {
       // Only now, because a machine that is no member may have no metadata.
-      return Templates.render(template, settings.templateSyntax(), nodeVariables());
+      return render(template, nodeVariables(), more);
     }
+  }
+
+  private String render(Template template, Map<String, String> known, Map<String, String> more) {
+    Map<String, String> all =
+        ImmutableMap.<String, String>builder().putAll(known).putAll(more).buildKeepingLast();
+    return Templates.render(template, settings.templateSyntax(), all);
   }
 
   private Map<String, String> nodeVariables() {

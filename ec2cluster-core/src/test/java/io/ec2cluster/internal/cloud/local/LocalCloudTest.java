@@ -263,6 +263,7 @@ class LocalCloudTest {
         Optional.empty(),
         primary.map(Template::of),
         Optional.empty(),
+        Optional.empty(),
         TTL,
         Optional.empty(),
         Optional.empty(),

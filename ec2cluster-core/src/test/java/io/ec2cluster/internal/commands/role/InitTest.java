@@ -413,6 +413,7 @@ class InitTest {
             dns.privateZone(),
             dns.primaryName(),
             dns.replicaName(),
+            dns.memberName(),
             dns.ttl(),
             dns.primaryTtl(),
             dns.replicaTtl(),
