@@ -154,8 +154,9 @@ class ChangedSettingsIT {
     assertThat(maintenance(with(node, Map.of("maxmemory-policy", "allkeys-lru"))).losses())
         .isEmpty();
 
-    assertThat(cluster.run(node, "restart", new RestartOptions(false, false, false)).notes())
-        .anyMatch(note -> note.contains("{maxmemory-policy: \"allkeys-lru\"}"));
+    assertThat(cluster.run(node, "restart", new RestartOptions(false, false, false)).message())
+        .contains("{maxmemory-policy: \"allkeys-lru\"}", "--accept-data-loss");
+    expect(cluster.run(node, "restart", new RestartOptions(false, false, true)), 0);
 
     assertThat(maintenance(node).losses()).isEmpty();
   }

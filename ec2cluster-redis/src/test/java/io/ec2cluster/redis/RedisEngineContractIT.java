@@ -82,7 +82,8 @@ class RedisEngineContractIT extends RoleEngineContract {
     return file.endsWith("data.log")
         || file.endsWith(".pid")
         || file.endsWith(".rdb")
-        || file.contains("appendonlydir/");
+        || file.endsWith(".aof")
+        || file.contains("appendonlydir");
   }
 
   @Override

@@ -149,6 +149,22 @@ class RefusingServerIT {
   }
 
   @Test
+  void aReplicaThatCannotSaveGetsNoHandover() throws IOException {
+    cluster.start(primary, replica);
+    Files.deleteIfExists(replica.data().resolve("dump.rdb"));
+    Files.createDirectory(replica.data().resolve("dump.rdb"));
+    cluster.ask(replica, "BGSAVE", "SCHEDULE");
+    while (!cluster.info(replica).get("rdb_last_bgsave_status").equals("err")) {
+      RedisTestCluster.pause();
+    }
+
+    Report report = cluster.offer(primary, replica);
+
+    assertThat(report.message()).contains("cannot take over", "cannot save its data");
+    assertThat(cluster.ask(primary, "SET", "key", "value")).isEqualTo("OK");
+  }
+
+  @Test
   void aPromotionKeepsALimitThatWasRaisedByHand() {
     Map<String, String> small = Map.of("maxmemory", "3mb", "maxmemory-policy", "allkeys-lru");
     Node evicting = cluster.again(replica, settings -> settings.settings(small));

@@ -23,7 +23,7 @@ final class WriteRefusal {
   static Optional<String> of(ServerInfo info) {
     return info.role() == Role.PRIMARY
         ? disk(info).or(() -> replicas(info)).or(() -> memory(info))
-        : excess(info);
+        : disk(info).or(() -> excess(info));
   }
 
   /** A replica ignores its limit until it is promoted (redis.conf, replica-ignore-maxmemory). */
@@ -46,7 +46,7 @@ final class WriteRefusal {
     return Stream.of("rdb_last_bgsave_status", "aof_last_write_status")
             .anyMatch(field -> info.get(field).equals("err"))
         ? Optional.of(
-            "cannot save its data, so that by default it refuses writes: its log says why")
+            "cannot save its data, so that by default it refuses writes as the primary: its log says why")
         : Optional.empty();
   }
 

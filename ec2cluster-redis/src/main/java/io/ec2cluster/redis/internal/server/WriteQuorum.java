@@ -5,6 +5,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
@@ -106,9 +107,10 @@ public final class WriteQuorum {
       return;
     }
     long replicas = suspension.get().replicas();
-    long end = step.time().nanos() + timeout.toNanos();
+    TimeLimit limit = TimeLimit.of(step.time(), timeout, "");
+    boolean lacking;
     try {
-      while (lacks(replicas) && step.time().nanos() - end < 0) {
+      for (lacking = lacks(replicas); lacking && !limit.isOver(); lacking = lacks(replicas)) {
         step.time().sleep(POLL_INTERVAL);
       }
     } finally {
@@ -116,7 +118,7 @@ public final class WriteQuorum {
           connection -> connection.ask("CONFIG", "SET", ServerInfo.WRITE_QUORUM, "" + replicas));
       server.deleteState(note);
     }
-    if (lacks(replicas)) {
+    if (lacking) {
       step.notDone(
           "this primary takes writes as soon as a replica is connected (min-replicas-to-write, because of redis.replicas-expected)");
     }

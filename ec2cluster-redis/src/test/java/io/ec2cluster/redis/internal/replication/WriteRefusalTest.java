@@ -20,6 +20,7 @@ class WriteRefusalTest {
           min_slaves_good_slaves:1 min-replicas-to-write:2                         | until 2 replicas
           rdb_last_bgsave_status:err                                               | cannot save
           aof_last_write_status:err                                                | cannot save
+          rdb_last_bgsave_status:err role:slave                                    | cannot save
           """)
   void namesTheReason(String fields, String reason) {
     assertThat(WriteRefusal.of(primary(fields))).get().asString().contains(reason);
