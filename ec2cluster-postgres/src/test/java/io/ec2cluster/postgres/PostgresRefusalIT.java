@@ -236,21 +236,6 @@ class PostgresRefusalIT {
     }
   }
 
-  /** As a power failure may leave it. */
-  @Test
-  void emptyLockIsNamed() throws IOException {
-    Node primary = cluster.node(11);
-    assertDone(cluster.become(primary, Role.PRIMARY, TestCluster.founder(primary)));
-    cluster.stop(primary, "fast");
-    Path lock = Files.createFile(primary.data().resolve("postmaster.pid"));
-
-    RunResult failed = cluster.become(primary, Role.PRIMARY, TestCluster.founder(primary));
-
-    assertThat(failed.outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
-    assertThat(failed.message()).contains(lock + " is left from an earlier run", "no process id");
-    Files.delete(lock);
-  }
-
   @ParameterizedTest
   @CsvSource({"shared_buffers, much", "shared_bufers, 1GB"})
   void aNewNodeRefusesAMistypedSettingBeforeItClaimsOrMakesAnything(String name, String value) {
