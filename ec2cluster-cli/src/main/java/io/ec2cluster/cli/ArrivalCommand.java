@@ -9,7 +9,6 @@ import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.spi.Query;
 import java.time.Duration;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
  * {@code node await-arrival}, which unlike the other {@code node} queries needs no configuration.
@@ -31,14 +30,8 @@ record ArrivalCommand(Core core) implements CommandCall.Action {
         () ->
             CommandSpecs.plain(NAME, SUMMARY, this)
                 .addPositional(
-                    PositionalParamSpec.builder()
-                        .index("0")
-                        .arity("1")
-                        .required(true)
-                        .type(String.class)
-                        .paramLabel("UNIT")
-                        .description("ec2cluster-init.service or ec2cluster-etcd.service")
-                        .build())
+                    CommandSpecs.argument(
+                        "UNIT", "ec2cluster-init.service or ec2cluster-etcd.service"))
                 .addOption(
                     OptionSpec.builder(PATIENCE)
                         .type(int.class)

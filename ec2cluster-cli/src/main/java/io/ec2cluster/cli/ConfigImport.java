@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Converts a settings file of the Python predecessor into a configuration of this program. */
 record ConfigImport(Core core) implements Action {
@@ -41,15 +40,7 @@ record ConfigImport(Core core) implements Action {
 
   private static CommandSpec command(ConfigImport action) {
     return CommandSpecs.plain(NAME, SUMMARY, action)
-        .addPositional(
-            PositionalParamSpec.builder()
-                .index("0")
-                .arity("1")
-                .required(true)
-                .type(String.class)
-                .paramLabel("FILE")
-                .description("the settings; read as data, never executed")
-                .build())
+        .addPositional(CommandSpecs.argument("FILE", "the settings; read as data, never executed"))
         .addOption(
             OptionSpec.builder(OUTPUT_FILE)
                 .type(String.class)

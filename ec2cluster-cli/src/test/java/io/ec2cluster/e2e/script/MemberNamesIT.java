@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -62,10 +62,9 @@ class MemberNamesIT {
   void namesThatCannotBeWrittenAreReportedAndDelayNoTakeover() throws IOException {
     configure(11, NAME);
     nodes.init(11).expect(0);
-    Files.writeString(
-        nodes.zoneFile(),
-        "node2.maindb.example.com. 60 IN A 127.0.0.99\n",
-        StandardOpenOption.APPEND);
+    List<String> zone = new ArrayList<>(nodes.zone().lines().toList());
+    zone.add(zone.size() - 1, "node2.maindb.example.com. 60 IN A 127.0.0.99");
+    Files.write(nodes.zoneFile(), zone);
     ToolRun first = nodes.start(11, "agent");
     ToolRun second = join(12);
     first.awaitOutput("the members' names: cannot be written");

@@ -66,12 +66,7 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
   }
 
   public DynamicTest test(String name, Operation<N> operation) {
-    return deaths.test(
-        name,
-        () -> {
-          LifecycleNodes<N> nodes = cluster();
-          return operation.dies(nodes, members.get(0), members.get(1), members.get(2));
-        });
+    return deaths.test(name, () -> dies(operation));
   }
 
   /** Begins with a new cluster instead of waiting until a closed former primary gets readers. */
@@ -82,9 +77,13 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
           if (new ZoneText(cluster().zone()).hasMemberWithoutReaders()) {
             stopCluster();
           }
-          LifecycleNodes<N> nodes = cluster();
-          return operation.dies(nodes, members.get(0), members.get(1), members.get(2));
+          return dies(operation);
         });
+  }
+
+  private boolean dies(Operation<N> operation) throws IOException {
+    LifecycleNodes<N> nodes = cluster();
+    return operation.dies(nodes, members.get(0), members.get(1), members.get(2));
   }
 
   private LifecycleNodes<N> cluster() throws IOException {

@@ -104,6 +104,16 @@ public enum RolePhase {
     return record.state() == RoleState.PUBLISHED;
   }
 
+  /** Whether this node is the published primary. */
+  public static boolean isPublishedAs(RoleRecord record, String self) {
+    return isPublished(record) && record.isOwnedBy(self);
+  }
+
+  /** Whether another node is. */
+  public static boolean isPublishedBeside(RoleRecord record, String self) {
+    return isPublished(record) && !record.isOwnedBy(self);
+  }
+
   /**
    * Whether the owner has yet to publish: {@link #FOUNDING}, {@link #PROMOTING} or {@link
    * #RETURNING}.

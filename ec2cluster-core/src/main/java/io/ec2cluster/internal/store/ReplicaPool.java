@@ -237,6 +237,14 @@ public final class ReplicaPool {
     return new RecordSet(set.name(), set.type(), newTtl, set.values(), set.weighted());
   }
 
+  /** Whether a record set gives readers to another member than this one. */
+  public static Predicate<RecordSet> servesBeside(String instanceId) {
+    return set ->
+        set.weighted()
+            .filter(other -> other.weight() > 0 && !other.setIdentifier().equals(instanceId))
+            .isPresent();
+  }
+
   /** A member's record set; empty if it is not in the pool. */
   public static Optional<RecordSet> of(List<RecordSet> members, String instanceId) {
     return members.stream()

@@ -6,6 +6,7 @@ import io.ec2cluster.cli.internal.parser.CommandCall.Action;
 import io.ec2cluster.spi.Operation;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
@@ -54,6 +55,18 @@ public final class CommandSpecs {
     OptionRecord.of(operation.options()).addTo(command);
     GlobalOption.addQuietlyTo(command);
     return withHelp(command);
+  }
+
+  /** The one argument that a command requires. */
+  public static PositionalParamSpec argument(String label, String description) {
+    return PositionalParamSpec.builder()
+        .index("0")
+        .arity("1")
+        .required(true)
+        .type(String.class)
+        .paramLabel(label)
+        .description(description)
+        .build();
   }
 
   /** Escapes text for picocli's help, where a percent sign would start a variable. */

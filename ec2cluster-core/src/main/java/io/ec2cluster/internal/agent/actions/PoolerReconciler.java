@@ -287,8 +287,7 @@ public final class PoolerReconciler {
         !stopped.isPresent()
             || samples
                 .record()
-                .filter(
-                    record -> RolePhase.isPublished(record) && !record.isOwnedBy(samples.self()))
+                .filter(record -> RolePhase.isPublishedBeside(record, samples.self()))
                 .isPresent();
     // A command that has just released the lock may have ended its pause before.
     if (clients.isOverdue()

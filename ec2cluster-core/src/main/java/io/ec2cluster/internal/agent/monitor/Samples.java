@@ -324,7 +324,7 @@ public final class Samples {
   }
 
   public boolean isPublished(RoleRecord record) {
-    return record.isOwnedBy(self) && RolePhase.isPublished(record);
+    return RolePhase.isPublishedAs(record, self);
   }
 
   /** What the last sample says about the server. */

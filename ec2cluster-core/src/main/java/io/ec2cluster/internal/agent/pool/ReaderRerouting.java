@@ -40,11 +40,7 @@ final class ReaderRerouting {
                         .stream())
             .toList();
     Set<String> ids = leaving.stream().map(ReaderRerouting::id).collect(Collectors.toSet());
-    if (pool.leave(
-            members,
-            ids,
-            set -> !id(set).equals(self) && set.weighted().orElseThrow().weight() > 0,
-            false)
+    if (pool.leave(members, ids, ReplicaPool.servesBeside(self), false)
         != PoolDeparture.Kind.LAST) {
       return ids.stream().map(id -> id + " is out of the replica pool").toList();
     }

@@ -92,7 +92,7 @@ record RuleContext(RuleSettings policy, NodeSnapshot snapshot, RuleState memory)
 
   /** The record, if another node is the published primary. */
   Optional<RoleRecord> publishedElsewhere() {
-    return record().filter(record -> RolePhase.isPublished(record) && !record.isOwnedBy(self()));
+    return record().filter(record -> RolePhase.isPublishedBeside(record, self()));
   }
 
   /** The record, if it shows a handover that waits for this node's agent. */

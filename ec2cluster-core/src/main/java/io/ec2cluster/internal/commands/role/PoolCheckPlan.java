@@ -79,7 +79,7 @@ final class PoolCheckPlan {
     follow(plan, record, unfit.isPresent());
     synchronise(plan, record);
     remember(plan, record, view);
-    if (RolePhase.isPublished(record) && record.isOwnedBy(self)) {
+    if (RolePhase.isPublishedAs(record, self)) {
       new PublicationNote(context, engine).addOwedSteps(plan);
     }
     return plan.build();
@@ -87,8 +87,7 @@ final class PoolCheckPlan {
 
   /** On the primary: updates which replicas commits wait for, after changes in the pool. */
   private void synchronise(Plan.Builder plan, RoleRecord record) {
-    boolean primary = RolePhase.isPublished(record) && record.isOwnedBy(self);
-    if (primary) {
+    if (RolePhase.isPublishedAs(record, self)) {
       plan.steps(RoleSteps.synchronising(context, node, () -> pool.ids(pool.members())));
     }
   }
@@ -150,8 +149,7 @@ final class PoolCheckPlan {
     if (unfit && RolePhase.isClaimed(record) && !record.isOwnedBy(self)) {
       plan.steps(new FollowSteps(context, node).prepareForReturnOf(record));
     }
-    boolean follows = RolePhase.isPublished(record) && !record.isOwnedBy(self);
-    if (!follows || !ServerStatus.runsAsReplica(node)) {
+    if (!RolePhase.isPublishedBeside(record, self) || !ServerStatus.runsAsReplica(node)) {
       return;
     }
     StrandedClients.find(context, node)
@@ -227,8 +225,7 @@ final class PoolCheckPlan {
   }
 
   private boolean isServedByAnother(RoleRecord record) {
-    return RolePhase.isPublished(record)
-        && !record.isOwnedBy(self)
+    return RolePhase.isPublishedBeside(record, self)
         && node.standingOf(Members.of(record.owner())).isPrimary();
   }
 

@@ -218,9 +218,7 @@ public final class StatusQuery {
             : Optional.empty();
     // An outdated primary has lost its replicas to the published one.
     boolean published =
-        view.record()
-            .filter(record -> record.isOwnedBy(self) && RolePhase.isPublished(record))
-            .isPresent();
+        view.record().filter(record -> RolePhase.isPublishedAs(record, self)).isPresent();
     Set<String> lost =
         followers.stream()
             .filter(follower -> published && !follower.connected())

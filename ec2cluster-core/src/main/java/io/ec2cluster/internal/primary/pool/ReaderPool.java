@@ -199,14 +199,7 @@ public final class ReaderPool {
    */
   public boolean passReadersToOthers(View view) {
     FitMemberFinder fit = others(view);
-    boolean served =
-        fit.members().stream()
-            .filter(
-                set ->
-                    set.weighted()
-                        .filter(other -> other.weight() > 0 && !other.setIdentifier().equals(self))
-                        .isPresent())
-            .anyMatch(fit);
+    boolean served = fit.members().stream().filter(ReplicaPool.servesBeside(self)).anyMatch(fit);
     if (served) {
       records.idle(view.of(self).stream().toList());
     }

@@ -41,9 +41,7 @@ public final class PoolEntry {
     String self = context.cloud().metadata().instanceId();
     ReplicaPool pool = RoleSteps.pool(context);
     List<RecordSet> members = pool.members();
-    if (members.stream()
-        .flatMap(set -> set.weighted().stream())
-        .noneMatch(other -> other.weight() > 0 && !other.setIdentifier().equals(self))) {
+    if (members.stream().noneMatch(ReplicaPool.servesBeside(self))) {
       if (published.isEmpty() || context.settings().dns().weight() == 0) {
         return false;
       }

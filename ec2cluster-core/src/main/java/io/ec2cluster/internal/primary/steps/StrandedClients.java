@@ -85,8 +85,7 @@ public final class StrandedClients {
   }
 
   private boolean isServedByAnother(RoleRecord record) {
-    return RolePhase.isPublished(record)
-        && !record.isOwnedBy(context.cloud().metadata().instanceId());
+    return RolePhase.isPublishedBeside(record, context.cloud().metadata().instanceId());
   }
 
   /** Whether the server is closed, although the primary name can no longer lead to it. */

@@ -79,9 +79,7 @@ public final class PromotePlan {
     TimeLimit limit = TimeLimit.of(step.time(), context.settings().roleDeadline(), "role-deadline");
     call.onOffered(step);
     RoleView view = transfer.observe();
-    while (view.record()
-        .filter(now -> now.isOwnedBy(self) && RolePhase.isPublished(now))
-        .isEmpty()) {
+    while (view.record().filter(now -> RolePhase.isPublishedAs(now, self)).isEmpty()) {
       if (call.hasFailed() || !offer.isDecided(view) || limit.isOver()) {
         call.end(step);
         String message = "this node's agent has not made it the primary: see 'ec2cluster status'";
