@@ -124,7 +124,7 @@ install_etcd() {
 # Writes the node's own file, and version 0 of the cluster's configuration, which counts until the store has one.
 configure_database() {
   from='' members=''
-  [ -z "$member_label" ] || members="member-name: '$member_label{{n}}.$cluster.$zone'"
+  [ -z "${member_label:-}" ] || members="member-name: '$member_label{{n}}.$cluster.$zone'"
   [ -z "$restore_from" ] || [ "$restore_from" = "s3://$bucket/$cluster" ] || from="from: '$restore_from', "
   cat >"$etc/config.yaml" <<END
 cluster: $cluster

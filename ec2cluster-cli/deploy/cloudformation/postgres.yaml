@@ -976,25 +976,25 @@ Outputs:
   UrlForLibpq:
     Description: For writers with psql, psycopg and all others that use libpq. These URLs do not wait for DNS.
     Value: !Sub
-      - "postgresql://app@node1.${Domain},node2.${Domain},node3.${Domain},${More}primary.${Domain}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2&keepalives_idle=5&keepalives_interval=2&tcp_user_timeout=10000"
+      - "postgresql://app@primary.${Domain},node1.${Domain},node2.${Domain},node3.${Domain}${More}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2&keepalives_idle=5&keepalives_interval=2&tcp_user_timeout=10000"
       - Domain: !Sub "${ClusterName}.${HostedZone}"
-        More: !If [HasFewNodes, "", !Sub "node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone},"]
+        More: !If [HasFewNodes, "", !Sub ",node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone}"]
   UrlForPgx:
     Description: It needs the dialer of the recipe in docs/connecting.md.
     Value: !Sub
-      - "postgresql://app@node1.${Domain},node2.${Domain},node3.${Domain},${More}primary.${Domain}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2"
+      - "postgresql://app@primary.${Domain},node1.${Domain},node2.${Domain},node3.${Domain}${More}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2"
       - Domain: !Sub "${ClusterName}.${HostedZone}"
-        More: !If [HasFewNodes, "", !Sub "node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone},"]
+        More: !If [HasFewNodes, "", !Sub ",node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone}"]
   UrlForPgjdbc:
     Description: socketTimeout also ends each query that takes over 10 s.
     Value: !Sub
-      - "jdbc:postgresql://node1.${Domain},node2.${Domain},node3.${Domain},${More}primary.${Domain}/app?sslmode=require&targetServerType=primary&hostRecheckSeconds=0&connectTimeout=2&socketTimeout=10"
+      - "jdbc:postgresql://primary.${Domain},node1.${Domain},node2.${Domain},node3.${Domain}${More}/app?sslmode=require&targetServerType=primary&hostRecheckSeconds=0&connectTimeout=2&socketTimeout=10"
       - Domain: !Sub "${ClusterName}.${HostedZone}"
-        More: !If [HasFewNodes, "", !Sub "node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone},"]
+        More: !If [HasFewNodes, "", !Sub ",node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone}"]
   UrlForOurDriver:
     Description: It needs ClientsReachAgents=yes.
     Value: !Sub
-      - "jdbc:ec2cluster:postgresql://node1.${Domain},node2.${Domain},node3.${Domain},primary.${Domain}/app?sslmode=require"
+      - "jdbc:ec2cluster:postgresql://primary.${Domain},node1.${Domain},node2.${Domain},node3.${Domain}/app?sslmode=require"
       - Domain: !Sub "${ClusterName}.${HostedZone}"
   ApplicationSecret:
     Description: The secret of Secrets Manager with the password of the user app.

@@ -14,7 +14,7 @@ output "member_names" {
 }
 
 locals {
-  hosts = join(",", concat(local.member_names, [local.primary_name]))
+  hosts = join(",", concat([local.primary_name], local.member_names))
   url   = "postgresql://app@${local.hosts}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2"
 }
 

@@ -30,7 +30,7 @@ class ConnectionStringsTest {
     Matcher common = URL.matcher(module);
     assertThat(common.find()).isTrue();
     assertThat(module.replace("${local.url}", common.group(1)))
-        .contains('"' + url.replaceFirst("node1[^/]*", "\\${local.hosts}") + '"');
+        .contains('"' + url.replaceFirst("primary\\.maindb[^/]*", "\\${local.hosts}") + '"');
   }
 
   @ParameterizedTest

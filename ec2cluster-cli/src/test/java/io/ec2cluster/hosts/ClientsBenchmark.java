@@ -72,9 +72,12 @@ class ClientsBenchmark {
 
   private void losePrimary(Cluster cluster) throws InterruptedException {
     Host primary = cluster.awaitAll();
+    // The recipes try the primary name first, and it costs them most when it leads to the dead.
+    Await.until(
+        () -> assertThat(cluster.vpc().lookUp(cluster.primaryName())).containsExactly(primary));
     firstWritesAfter(Instant.now());
-    // The heartbeats are somewhere in their interval.
-    TimeUnit.MILLISECONDS.sleep(3000 + random.nextInt(4000));
+    // The clients' caches expire, and the heartbeats are somewhere in their interval.
+    TimeUnit.MILLISECONDS.sleep(6000 + random.nextInt(2000));
     Instant death = Instant.now();
     primary.cutPower();
     firstWritesAfter(Instant.now().plus(PRINTED))

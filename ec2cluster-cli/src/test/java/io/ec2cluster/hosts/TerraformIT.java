@@ -92,17 +92,19 @@ class TerraformIT {
   /** Without the primary name, and with certificates that are verified against the other names. */
   private static void checkListOfNames(TerraformProject project, Host primary, String password)
       throws IOException, InterruptedException {
-    String url = project.output("connection_strings/libpq").replaceFirst(",primary[^/]*", "");
+    String url = project.output("connection_strings/libpq");
+    String members = url.replaceFirst("primary\\.[^,]*,", "");
 
     assertThat(
             primary.run(
                 "PGPASSWORD=%s PGSSLROOTCERT=$(echo /var/lib/postgresql/*/main.ec2cluster-tls/authority.pem) psql -XAtc 'SELECT inet_server_addr()' '%s'"
-                    .formatted(password, url.replace("sslmode=require", "sslmode=verify-full"))))
+                    .formatted(
+                        password, members.replace("sslmode=require", "sslmode=verify-full"))))
         .isEqualTo(primary.address());
     Await.until(
         () ->
             assertThat(primary.run("curl -fsS localhost:8008/overview"))
-                .contains(url.substring(url.indexOf('@'), url.indexOf("/app?")) + ",primary."));
+                .contains(url.substring(url.indexOf('@'), url.indexOf("/app?"))));
   }
 
   /** Under its own unit and the node's role, and without the AWS CLI. */

@@ -45,17 +45,17 @@ class MemberNamesIT {
     ToolRun first = join(11);
     awaitNames(11, 11, 11);
     ToolRun second = join(12);
-    awaitNames(11, 12, 11);
+    awaitNames(11, 12, 12);
     awaitCandidate();
 
     first.process().destroyForcibly();
     second.awaitOutput("takeover: i-12 is the primary of maindb");
-    assertThat(names()).containsExactly(11, 12, 11);
+    assertThat(names()).containsExactly(11, 12, 12);
     second.awaitOutput("a member's name is now node1.maindb.example.com");
     awaitNames(12, 12, 12);
     join(13);
 
-    awaitNames(13, 12, 12);
+    awaitNames(13, 12, 13);
   }
 
   @Test

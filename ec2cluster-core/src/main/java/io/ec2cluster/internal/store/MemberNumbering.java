@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  */
 final class MemberNumbering {
   /** The holder of a name that no member has, and that leads to any living one. */
-  static final String SPARE = "ec2cluster-spare";
+  static final String SPARE = "spare";
 
   /** A name's holder, and the host that it leads to. */
   record Entry(String holder, String target) {}
@@ -41,9 +41,10 @@ final class MemberNumbering {
 
   /** What the names should be. */
   List<Entry> decide() {
+    boolean grows = living.stream().anyMatch(member -> numberOf(member).isEmpty());
     living.forEach(this::number);
     return IntStream.range(0, entries.size())
-        .mapToObj(index -> isFree(index) ? spare(index) : entries.get(index).orElseThrow())
+        .mapToObj(index -> isFree(index) ? spare(index, grows) : entries.get(index).orElseThrow())
         .toList();
   }
 
@@ -87,13 +88,16 @@ final class MemberNumbering {
     return entries.get(index).map(Entry::holder).orElse(SPARE);
   }
 
-  /** Leads to a replica, so that a dead primary costs a client only one timeout among the names. */
-  private Entry spare(int index) {
+  /**
+   * Leads to a replica, so that a dead primary costs a client no further timeout. While it leads to
+   * a member, only a new member is a reason to choose again, and a change of primary is none.
+   */
+  private Entry spare(int index, boolean grows) {
     String target =
         entries
             .get(index)
             .map(Entry::target)
-            .filter(this::isNamed)
+            .filter(host -> !grows && isNamed(host))
             .orElse(Iterables.getLast(living).host());
     return new Entry(SPARE, target);
   }

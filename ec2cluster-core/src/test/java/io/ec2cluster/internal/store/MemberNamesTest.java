@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.dns.RecordSet;
+import io.ec2cluster.role.RoleNames;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.testing.FakeHostedZone;
 import java.time.Duration;
@@ -26,14 +27,12 @@ class MemberNamesTest {
   private static final Duration TTL = Duration.ofSeconds(5);
 
   private final FakeHostedZone zone = FakeHostedZone.of("example.com");
-  private final MemberNames members =
-      new MemberNames(
-          zone, IntStream.rangeClosed(1, 9).mapToObj(MemberNamesTest::name).toList(), TTL);
+  private final MemberNames members = namesOf("maindb");
 
   @Test
   void allThreeNamesExistFromTheFirstMemberOn() {
     assertThat(update("a", "")).isEqualTo("aAA");
-    assertThat(update("ab", "")).isEqualTo("abA");
+    assertThat(update("ab", "")).isEqualTo("abB");
     assertThat(update("abc", "")).isEqualTo("abc");
   }
 
@@ -88,25 +87,22 @@ class MemberNamesTest {
   void aMemberKeepsItsNumberWithANewAddress() {
     update("abc", "");
 
-    members.update(
-        List.of(member('a'), new Member("b", "10.0.0.9", 0), member('c')),
-        id -> false,
-        Optional.empty());
+    members.update(List.of(member('a'), new Member("b", "10.0.0.9", 0), member('c')), id -> false);
 
     assertThat(zone.list(name(2)))
-        .containsExactly(RecordSet.pointing(name(2), TTL, "10.0.0.9").weighted("b", 1));
+        .containsExactly(RecordSet.pointing(name(2), TTL, "10.0.0.9").weighted("812e983b-b", 1));
   }
 
   @Test
   void allNamesFollowAMigrationAndItsWayBack() {
     update("ab", "");
 
-    members.update(living("ab"), id -> false, Optional.of("primary.newdb.example.com"));
+    members.forward("primary.newdb.example.com");
 
     assertThat(zone.contents())
         .hasSize(3)
         .allMatch(set -> set.target().orElseThrow().equals("primary.newdb.example.com"));
-    assertThat(update("ba", "")).isEqualTo("abA");
+    assertThat(update("b", "a")).as("with an absent member").isEqualTo("bBB");
   }
 
   @Test
@@ -115,13 +111,24 @@ class MemberNamesTest {
     RecordSet below = RecordSet.pointing(name(1).child("console"), TTL, "192.0.2.2");
     zone.put(foreign);
     zone.put(below);
-    members.update(living("abc"), id -> false, Optional.empty());
+    members.update(living("abc"), id -> false);
 
-    assertThatThrownBy(() -> members.update(living("abcd"), id -> false, Optional.empty()))
+    assertThatThrownBy(() -> members.update(living("abcd"), id -> false))
         .isInstanceOf(RefusedException.class)
         .hasMessageContainingAll("node4.maindb.example.com", "192.0.2.1", "dns.member-name");
     members.remove();
     assertThat(zone.contents()).containsExactlyInAnyOrder(foreign, below);
+  }
+
+  @Test
+  void aCopyOfTheConfigurationDoesNotLeadClientsToAnotherCluster() {
+    update("abc", "");
+    MemberNames ofClone = namesOf("clone");
+
+    assertThatThrownBy(() -> ofClone.update(living("d"), id -> false))
+        .isInstanceOf(RefusedException.class);
+    ofClone.remove();
+    assertThat(names()).isEqualTo("abc");
   }
 
   @Test
@@ -158,7 +165,7 @@ class MemberNamesTest {
 
   /** The primary is the first of the living. */
   private String update(String living, String expected) {
-    members.update(living(living), expected::contains, Optional.empty());
+    members.update(living(living), expected::contains);
     return names();
   }
 
@@ -166,10 +173,18 @@ class MemberNamesTest {
     StringBuilder names = new StringBuilder();
     for (RecordSet set : zone.contents()) {
       char member = set.target().orElseThrow().charAt(0);
-      boolean own = set.key().setIdentifier().equals(String.valueOf(member));
+      boolean own = set.key().setIdentifier().endsWith("-" + member);
       names.append(own ? member : Character.toUpperCase(member));
     }
     return names.toString();
+  }
+
+  private MemberNames namesOf(String cluster) {
+    DnsName primary = DnsName.of("primary." + cluster + ".example.com");
+    return new MemberNames(
+        zone,
+        new RoleNames(primary, Optional.empty(), TTL, TTL),
+        IntStream.rangeClosed(1, 9).mapToObj(MemberNamesTest::name).toList());
   }
 
   private static List<Member> living(String letters) {

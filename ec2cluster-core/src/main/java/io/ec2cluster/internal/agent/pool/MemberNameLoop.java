@@ -82,8 +82,11 @@ public final class MemberNameLoop {
                 .all().stream().map(Member::instanceId).collect(ImmutableSet.toImmutableSet()),
             RoleStorage.of(context).forwardsTo().map(ClusterAddress::primaryName));
     if (schedule.begin(roster, now)) {
-      MemberNames.of(context)
-          .update(roster.living(), id -> schedule.isExpected(id, now), roster.forwardsTo())
+      MemberNames names = MemberNames.of(context);
+      roster
+          .forwardsTo()
+          .map(names::forward)
+          .orElseGet(() -> names.update(roster.living(), id -> schedule.isExpected(id, now)))
           .forEach(set -> log.info("a member's name is now " + set));
       schedule.succeeded(now);
       log.clearWarning(SUBJECT);

@@ -14,10 +14,13 @@ public final class ConnectionStrings {
 
   private ConnectionStrings() {}
 
-  /** The primary name comes last, for a primary whose own name is not in the list. */
+  /**
+   * The primary name comes first, so that a connection normally depends on no replica: libpq gives
+   * up at a server that refuses the login, as one without a free connection does.
+   */
   public static Map<String, String> of(OperationContext context, List<String> members, int port) {
     List<String> names =
-        Stream.concat(members.stream(), Stream.of(context.names().primary().text())).toList();
+        Stream.concat(Stream.of(context.names().primary().text()), members.stream()).toList();
     String tls = context.settings().certificates().isPresent() ? "sslmode=require&" : "";
     String servers = hosts(names, port, POSTGRES_PORT) + "/DATABASE?" + tls;
     String url =
