@@ -367,6 +367,11 @@ class MigrationFaultsIT {
         MigrationServers.switchOptions(
             Duration.ofMinutes(1), Optional.empty(), "--skip-comparison");
 
+    // These members have no password with which they could pass that of the source on.
+    String passwords = ".ec2cluster-source-pgpass";
+    servers.newCluster.program(
+        List.of("/bin/cp", "-p", target.data() + passwords, replica.data() + passwords));
+
     assertThat(servers.run(replica, "switch", unchecked, 3).message())
         .contains("this cluster has changed its primary");
 

@@ -290,7 +290,7 @@ class PostgresInitIT {
   private void becomeWithDeaths(Node node, Role role, Supplier<Assignment> assignment) {
     int count = steps(node, role, assignment).size();
     for (int alive = 1; alive <= count; alive++) {
-      // Some steps are planned only for a node that has no data yet.
+      // A plan can have fewer steps once the earlier ones are done.
       List<Step> steps = steps(node, role, assignment).stream().limit(alive).toList();
       var result = cluster.run(steps);
       assertThat(result.outcome()).as(result.message()).isEqualTo(Outcome.DONE);
