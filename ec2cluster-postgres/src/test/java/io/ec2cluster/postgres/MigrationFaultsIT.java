@@ -11,6 +11,7 @@ import io.ec2cluster.spi.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -352,7 +353,7 @@ class MigrationFaultsIT {
   }
 
   @Test
-  void newPrimaryOfThisClusterCopiesAgain() {
+  void newPrimaryOfThisClusterCopiesAgain() throws IOException {
     Node replica = servers.newCluster.node(22, servers::targetSettings);
     servers.start(0);
     servers.newCluster.init(replica).orThrow();
@@ -369,8 +370,10 @@ class MigrationFaultsIT {
 
     // These members have no password with which they could pass that of the source on.
     String passwords = ".ec2cluster-source-pgpass";
-    servers.newCluster.program(
-        List.of("/bin/cp", "-p", target.data() + passwords, replica.data() + passwords));
+    Files.copy(
+        Path.of(target.data() + passwords),
+        Path.of(replica.data() + passwords),
+        StandardCopyOption.COPY_ATTRIBUTES);
 
     assertThat(servers.run(replica, "switch", unchecked, 3).message())
         .contains("this cluster has changed its primary");
