@@ -71,7 +71,7 @@ class ClientsBenchmark {
   }
 
   private void losePrimary(Cluster cluster) throws InterruptedException {
-    Host primary = cluster.awaitAll();
+    Host primary = cluster.awaitFailover();
     // The recipes try the primary name first, and it costs them most when it leads to the dead.
     Await.until(
         () -> assertThat(cluster.vpc().lookUp(cluster.primaryName())).containsExactly(primary));
@@ -85,6 +85,7 @@ class ClientsBenchmark {
             (client, first) ->
                 figures.put(client + ", s without writes", Duration.between(death, first)));
     primary.boot();
+    cluster.awaitSuccessorOf(primary);
   }
 
   private Map<Client, Instant> firstWritesAfter(Instant moment) {

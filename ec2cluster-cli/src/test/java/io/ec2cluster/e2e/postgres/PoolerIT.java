@@ -19,6 +19,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -245,7 +246,7 @@ class PoolerIT {
         client.setAutoCommit(false);
         assertThat(serverOf(client)).isEqualTo(first.address());
       }
-      waiting = cluster.pgbench(second, cluster.port, "SELECT 1;", "-t1");
+      waiting = clientOfFullPool();
 
       Eventually.holds(
           () ->
@@ -257,6 +258,18 @@ class PoolerIT {
       }
     }
     assertThat(PooledNodes.output(waiting)).contains("processed: 1/1");
+  }
+
+  /** After a reload, PgBouncer may open one connection beyond a pool's size for a moment. */
+  private Process clientOfFullPool() throws IOException, InterruptedException {
+    String spare = "SELECT count(*) FROM pg_stat_activity WHERE usename = 'app' AND state = 'idle'";
+    for (int attempt = 1; ; attempt++) {
+      Process client = cluster.pgbench(second, cluster.port, "SELECT 1;", "-t1");
+      if (attempt == 3 || !client.waitFor(4, TimeUnit.SECONDS)) {
+        return client;
+      }
+      Eventually.holds(() -> assertThat(nodes.sql(first, spare)).isEqualTo("0"));
+    }
   }
 
   @Order(3)
