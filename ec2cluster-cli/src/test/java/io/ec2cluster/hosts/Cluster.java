@@ -30,6 +30,7 @@ record Cluster(Vpc vpc, Engine engine, String name, List<Host> nodes) {
 
   /** Waits until each of three nodes has a name, and returns them as {@link #named} does. */
   List<Host> awaitMemberNames() {
+    vpc.awaitName(primaryName().replace("primary", "node1"));
     Await.until(() -> assertThat(named()).containsExactlyInAnyOrderElementsOf(nodes));
     return named();
   }
