@@ -976,7 +976,7 @@ Outputs:
   UrlForLibpq:
     Description: For writers with psql, psycopg and all others that use libpq. These URLs do not wait for DNS.
     Value: !Sub
-      - "postgresql://app@primary.${Domain},node1.${Domain},node2.${Domain},node3.${Domain}${More}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2&keepalives_idle=5&keepalives_interval=2&tcp_user_timeout=10000"
+      - "postgresql://app@primary.${Domain},node1.${Domain},node2.${Domain},node3.${Domain}${More}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2&keepalives_idle=2&keepalives_interval=1&tcp_user_timeout=5000"
       - Domain: !Sub "${ClusterName}.${HostedZone}"
         More: !If [HasFewNodes, "", !Sub ",node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone}"]
   UrlForPgx:

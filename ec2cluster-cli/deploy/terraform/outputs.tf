@@ -21,7 +21,7 @@ locals {
 output "connection_strings" {
   description = "For writers that do not wait for DNS, by client. driver and sentinels need clients_reach_agents."
   value = var.engine == "postgres" ? tomap({
-    libpq  = "${local.url}&keepalives_idle=5&keepalives_interval=2&tcp_user_timeout=10000"
+    libpq  = "${local.url}&keepalives_idle=2&keepalives_interval=1&tcp_user_timeout=5000"
     pgx    = local.url
     pgjdbc = "jdbc:postgresql://${local.hosts}/app?sslmode=require&targetServerType=primary&hostRecheckSeconds=0&connectTimeout=2&socketTimeout=10"
     driver = "jdbc:ec2cluster:postgresql://${local.hosts}/app?sslmode=require"

@@ -27,7 +27,7 @@ public final class ConnectionStrings {
         "postgresql://USER@" + servers + "target_session_attrs=read-write&connect_timeout=2";
     return ImmutableMap.of(
         "Writers with libpq",
-        url + "&keepalives_idle=5&keepalives_interval=2&tcp_user_timeout=10000",
+        url + "&keepalives_idle=2&keepalives_interval=1&tcp_user_timeout=5000",
         "Writers with pgx",
         url,
         "Writers with pgjdbc",
