@@ -138,10 +138,6 @@ final class Application implements AutoCloseable {
     }
   }
 
-  Host home() {
-    return home;
-  }
-
   /** Sends one request from its host, and returns the answer. */
   String request(String server, String request) {
     return home.run(cluster.engine().request(PASSWORD_FILE, server, request));
