@@ -99,7 +99,7 @@
     <license-maven.version>2.11.0</license-maven.version>
     <jib-maven.version>3.5.4</jib-maven.version>
     <jib-layer-filter.version>0.3.0</jib-layer-filter.version>
-    <addresses.missing>pom.xml lacks url, scm or developers: whoever releases writes theirs into it (docs/contributing.md)</addresses.missing>
+    <addresses.missing>pom.xml lacks url, scm or developers: whoever releases writes theirs into it (docs/internals/contributing.md)</addresses.missing>
 
     <!-- JaCoCo prepends its agent here; surefire and failsafe read it late. -->
     <argLine/>

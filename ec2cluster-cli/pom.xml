@@ -370,19 +370,19 @@
                   <fileset file="${project.build.directory}/packaging/CHANGELOG.md.gz"/>
                 </copy>
                 <copy todir="${package.usr}/share/doc/ec2cluster/manual">
-                  <fileset dir="../docs" includes="*.md,images/*"/>
+                  <fileset dir="../docs" includes="**/*.md,images/*"/>
                 </copy>
                 <copy file="../README.md" todir="${package.usr}/share/doc/ec2cluster"/>
                 <!-- Links lead to the installed files. -->
                 <replace file="${package.usr}/share/doc/ec2cluster/README.md" encoding="UTF-8" token="](docs/" value="](manual/"/>
-                <replace dir="${package.usr}/share/doc/ec2cluster/manual" includes="*.md" encoding="UTF-8">
-                  <replacefilter token="](../ec2cluster-cli/deploy/systemd" value="](../../../../lib/systemd/system"/>
-                  <replacefilter token="](../ec2cluster-cli/deploy/" value="](../../../ec2cluster/"/>
+                <replace dir="${package.usr}/share/doc/ec2cluster/manual" includes="**/*.md" encoding="UTF-8">
+                  <replacefilter token="](../../ec2cluster-cli/deploy/systemd" value="](../../../../../lib/systemd/system"/>
+                  <replacefilter token="](../../ec2cluster-cli/deploy/" value="](../../../../ec2cluster/"/>
                 </replace>
                 <replace file="${package.usr}/share/doc/ec2cluster/README.md" encoding="UTF-8" token="](CHANGELOG.md" value="](CHANGELOG.md.gz"/>
                 <!-- Sources are not installed: a link to one becomes its path in a clone. -->
-                <replaceregexp match="\[([^\]]*)\]\(\.\./(ec2cluster-[^)]*)\)" replace="\1 (`\2` in the sources)" flags="g" encoding="UTF-8">
-                  <fileset dir="${package.usr}/share/doc/ec2cluster/manual" includes="*.md"/>
+                <replaceregexp match="\[([^\]]*)\]\(\.\./\.\./(ec2cluster-[^)]*)\)" replace="\1 (`\2` in the sources)" flags="g" encoding="UTF-8">
+                  <fileset dir="${package.usr}/share/doc/ec2cluster/manual" includes="**/*.md"/>
                 </replaceregexp>
               </target>
             </configuration>
@@ -520,7 +520,14 @@
                 <entry><name>/usr/share/ec2cluster/user-data</name><directory>true</directory><mode>0755</mode></entry>
                 <entry><name>/usr/share/doc/ec2cluster</name><directory>true</directory><mode>0755</mode></entry>
                 <entry><name>/usr/share/doc/ec2cluster/manual</name><directory>true</directory><mode>0755</mode></entry>
+                <entry><name>/usr/share/doc/ec2cluster/manual/applications</name><directory>true</directory><mode>0755</mode></entry>
+                <entry><name>/usr/share/doc/ec2cluster/manual/engines</name><directory>true</directory><mode>0755</mode></entry>
                 <entry><name>/usr/share/doc/ec2cluster/manual/images</name><directory>true</directory><mode>0755</mode></entry>
+                <entry><name>/usr/share/doc/ec2cluster/manual/internals</name><directory>true</directory><mode>0755</mode></entry>
+                <entry><name>/usr/share/doc/ec2cluster/manual/on-call</name><directory>true</directory><mode>0755</mode></entry>
+                <entry><name>/usr/share/doc/ec2cluster/manual/operate</name><directory>true</directory><mode>0755</mode></entry>
+                <entry><name>/usr/share/doc/ec2cluster/manual/reference</name><directory>true</directory><mode>0755</mode></entry>
+                <entry><name>/usr/share/doc/ec2cluster/manual/start</name><directory>true</directory><mode>0755</mode></entry>
                 <entry>
                   <name>/usr</name>
                   <collect>
@@ -691,7 +698,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Beside -Ppackages, over a base that .ci/base-image has made (docs/contributing.md). -->
+      <!-- Beside -Ppackages, over a base that .ci/base-image has made (docs/internals/contributing.md). -->
       <id>image</id>
       <properties>
         <image.base>${project.build.directory}/base-image.tar</image.base>

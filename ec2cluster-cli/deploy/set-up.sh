@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154
-# Sets a node up as docs/getting-started.md does. The user data loads these functions from /usr/lib/ec2cluster, runs them
+# Sets a node up as docs/start/getting-started.md does. The user data loads these functions from /usr/lib/ec2cluster, runs them
 # with 'set -e', and provides those of install.sh. A node of a group also has those of launch.sh and logs.sh, and these parameters:
 #   every engine       GROUP AWS_DEFAULT_REGION engine stack url_suffix ssm_agent table authority zone zone_id
 #   Postgres, Redis    cluster bucket password_parameter application_secret admin_secret certificate_names
@@ -240,7 +240,7 @@ END
 prepare_etcd_certificates() {
   # The members of a group that is older than its secret speak plain HTTP. This failure rolls the update back.
   authority_made=$(seconds_of secretsmanager describe-secret --secret-id "$authority" --query CreatedDate)
-  [ "$authority_made" -le "$group_made" ] || refuse 'Certificates cannot be turned on in an existing stack: see docs/security.md'
+  [ "$authority_made" -le "$group_made" ] || refuse 'Certificates cannot be turned on in an existing stack: see docs/operate/security.md'
   command -v openssl >/dev/null || dnf_install openssl
   # All regions use the secret of the first.
   [ -z "$regions" ] || authority=$(aws secretsmanager describe-secret --region "${regions%%,*}" \

@@ -9,7 +9,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.cluster }} has the problem {{ $labels.check }}: run 'ec2cluster status'"
-      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#health-checks
+      runbook: /usr/share/doc/ec2cluster/manual/on-call/troubleshooting.md#health-checks
 
   - alert: Ec2clusterWarning
     expr: max by (cluster, engine, check) (ec2cluster_check_failing{severity="warning"}) == 1
@@ -17,7 +17,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.cluster }} has the warning {{ $labels.check }}: run 'ec2cluster status'"
-      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#health-checks
+      runbook: /usr/share/doc/ec2cluster/manual/on-call/troubleshooting.md#health-checks
 
   # The rest is what 'ec2cluster status' cannot see: the agents' answers, their silence, and trends.
   - alert: Ec2clusterNoPrimary
@@ -26,7 +26,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.cluster }} has no primary that accepts writes"
-      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#no-primary
+      runbook: /usr/share/doc/ec2cluster/manual/on-call/troubleshooting.md#no-primary
 
   - alert: Ec2clusterAllNodesGone
     # Without any series the rules above are silent.
@@ -37,7 +37,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "No agent of {{ $labels.cluster }} answers"
-      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#all-nodes-gone
+      runbook: /usr/share/doc/ec2cluster/manual/on-call/troubleshooting.md#all-nodes-gone
 
   - alert: Ec2clusterNeverScraped
     expr: absent_over_time(ec2cluster_serves_writers[7d])
@@ -45,7 +45,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "Prometheus has no metrics of any agent"
-      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#all-nodes-gone
+      runbook: /usr/share/doc/ec2cluster/manual/on-call/troubleshooting.md#all-nodes-gone
 
   - alert: Ec2clusterDiskFilling
     # Half full, and full in 4 hours at the last hour's pace.
@@ -56,7 +56,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "A disk of {{ $labels.instance }} of {{ $labels.cluster }} is filling up"
-      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#full-disk
+      runbook: /usr/share/doc/ec2cluster/manual/on-call/troubleshooting.md#full-disk
 
   - alert: Ec2clusterRecovered
     expr: |
@@ -66,4 +66,4 @@ groups:
     labels: {severity: info}
     annotations:
       summary: "{{ $labels.instance }} of {{ $labels.cluster }} has taken over, or its agent has stopped or restarted the server"
-      runbook: /usr/share/doc/ec2cluster/manual/troubleshooting.md#recovered
+      runbook: /usr/share/doc/ec2cluster/manual/on-call/troubleshooting.md#recovered

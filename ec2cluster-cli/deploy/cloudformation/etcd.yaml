@@ -1,6 +1,6 @@
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-
-  A group of instances that becomes one etcd cluster and stays one (ec2cluster). docs/etcd.md says what it does.
+  A group of instances that becomes one etcd cluster and stays one (ec2cluster). docs/engines/etcd.md says what it does.
 
 Parameters:
   VpcId:
@@ -272,7 +272,7 @@ Resources:
   DiskAlarm:
     Type: AWS::CloudWatch::Alarm
     Properties:
-      AlarmDescription: !Sub "A disk of a node of ${AWS::StackName} is 80 % full. See 'Grow a volume' in ec2cluster's docs/aws.md."
+      AlarmDescription: !Sub "A disk of a node of ${AWS::StackName} is 80 % full. See 'Grow a volume' in ec2cluster's docs/operate/aws.md."
       Namespace: ec2cluster
       MetricName: DiskUsed
       Dimensions:

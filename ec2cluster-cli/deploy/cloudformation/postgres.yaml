@@ -1,8 +1,8 @@
 # This is also the source of redis.yaml: after a change, run deploy/generate.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-
-  A group of instances that becomes one Postgres cluster: a primary and its replicas (ec2cluster). docs/postgres.md says what it
-  does, docs/aws.md what this template makes of it.
+  A group of instances that becomes one Postgres cluster: a primary and its replicas (ec2cluster). docs/operate/postgres.md says what it
+  does, docs/operate/aws.md what this template makes of it.
 
 Parameters:
   VpcId:
@@ -82,7 +82,7 @@ Parameters:
     Type: String
     Default: "no"
     AllowedValues: ["no", "yes"]
-    Description: yes, a PgBouncer on port 6432, for applications that need no session (docs/pooler.md). Later, use 'config apply'.
+    Description: yes, a PgBouncer on port 6432, for applications that need no session (docs/applications/pooler.md). Later, use 'config apply'.
   ProgramUrl:
     Type: String
     AllowedPattern: (https|s3)://[A-Za-z0-9./_~+-]+
@@ -135,7 +135,7 @@ Parameters:
   Certificates:
     Type: String
     AllowedValues: ["no", "yes"]
-    Description: yes, each node gets a certificate of the cluster's own authority. Read "Certificates" in docs/security.md before you change it.
+    Description: yes, each node gets a certificate of the cluster's own authority. Read "Certificates" in docs/operate/security.md before you change it.
   ClientCidr:
     Type: String
     Default: ""
@@ -289,7 +289,7 @@ Resources:
   DiskAlarm:
     Type: AWS::CloudWatch::Alarm
     Properties:
-      AlarmDescription: !Sub "A disk of a node of ${AWS::StackName} is 80 % full. See 'Grow a volume' in ec2cluster's docs/aws.md."
+      AlarmDescription: !Sub "A disk of a node of ${AWS::StackName} is 80 % full. See 'Grow a volume' in ec2cluster's docs/operate/aws.md."
       Namespace: ec2cluster
       MetricName: DiskUsed
       Dimensions:
@@ -1025,7 +1025,7 @@ Resources:
 
   # No UpdatePolicy, and protection from scale-in: nothing but its own failure or a person ends an instance, which may be
   # the primary. A changed launch template reaches the instances one by one, as they are replaced by hand.
-  # That protection also holds a deletion and a smaller InstanceCount: see "Delete a stack" in docs/aws.md.
+  # That protection also holds a deletion and a smaller InstanceCount: see "Delete a stack" in docs/operate/aws.md.
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup
     DependsOn: AdminSecret
@@ -1087,7 +1087,7 @@ Outputs:
       - Domain: !Sub "${ClusterName}.${HostedZone}"
         More: !If [HasFewNodes, "", !Sub ",node4.${ClusterName}.${HostedZone},node5.${ClusterName}.${HostedZone},node6.${ClusterName}.${HostedZone},node7.${ClusterName}.${HostedZone}"]
   UrlForPgx:
-    Description: It needs the dialer of the recipe in docs/connecting.md.
+    Description: It needs the dialer of the recipe in docs/applications/connecting.md.
     Value: !Sub
       - "postgresql://app@primary.${Domain},node1.${Domain},node2.${Domain},node3.${Domain}${More}/app?sslmode=require&target_session_attrs=read-write&connect_timeout=2"
       - Domain: !Sub "${ClusterName}.${HostedZone}"

@@ -1,8 +1,8 @@
 # Generated from postgres.yaml by deploy/generate: make changes there.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-
-  A group of instances that becomes one Redis cluster: a primary and its replicas (ec2cluster). docs/redis.md says what it
-  does, docs/aws.md what this template makes of it.
+  A group of instances that becomes one Redis cluster: a primary and its replicas (ec2cluster). docs/engines/redis.md says what it
+  does, docs/operate/aws.md what this template makes of it.
 
 Parameters:
   VpcId:
@@ -283,7 +283,7 @@ Resources:
   DiskAlarm:
     Type: AWS::CloudWatch::Alarm
     Properties:
-      AlarmDescription: !Sub "A disk of a node of ${AWS::StackName} is 80 % full. See 'Grow a volume' in ec2cluster's docs/aws.md."
+      AlarmDescription: !Sub "A disk of a node of ${AWS::StackName} is 80 % full. See 'Grow a volume' in ec2cluster's docs/operate/aws.md."
       Namespace: ec2cluster
       MetricName: DiskUsed
       Dimensions:
@@ -1026,7 +1026,7 @@ Resources:
 
   # No UpdatePolicy, and protection from scale-in: nothing but its own failure or a person ends an instance, which may be
   # the primary. A changed launch template reaches the instances one by one, as they are replaced by hand.
-  # That protection also holds a deletion and a smaller InstanceCount: see "Delete a stack" in docs/aws.md.
+  # That protection also holds a deletion and a smaller InstanceCount: see "Delete a stack" in docs/operate/aws.md.
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup
     DependsOn: AdminSecret

@@ -2,7 +2,7 @@
 resource "aws_cloudwatch_metric_alarm" "disk" {
   count               = var.disk_alarm ? 1 : 0
   alarm_name          = "ec2cluster-${var.name}-disk"
-  alarm_description   = "A disk of a node of ${var.name} is 80 % full. See 'Grow a volume' in ec2cluster's docs/aws.md."
+  alarm_description   = "A disk of a node of ${var.name} is 80 % full. See 'Grow a volume' in ec2cluster's docs/operate/aws.md."
   namespace           = "ec2cluster"
   metric_name         = "DiskUsed"
   dimensions          = { AutoScalingGroupName = var.name }

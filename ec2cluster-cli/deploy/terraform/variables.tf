@@ -261,7 +261,7 @@ variable "volume_key" {
 }
 
 variable "check_account" {
-  description = "Whether the plan of a new cluster checks the vCPU quota, the default key for EBS and the VPC's DNS. docs/terraform.md lists the permissions."
+  description = "Whether the plan of a new cluster checks the vCPU quota, the default key for EBS and the VPC's DNS. docs/operate/terraform.md lists the permissions."
   type        = bool
   default     = true
   nullable    = false
@@ -370,7 +370,7 @@ variable "restore_to" {
 }
 
 variable "certificates" {
-  description = "Whether each node gets a certificate of the cluster's own authority. Read 'Certificates' in docs/security.md before you change it."
+  description = "Whether each node gets a certificate of the cluster's own authority. Read 'Certificates' in docs/operate/security.md before you change it."
   type        = bool
   nullable    = false
 }

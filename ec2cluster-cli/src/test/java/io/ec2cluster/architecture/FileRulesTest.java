@@ -11,7 +11,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The server's user cannot make root use a file: see "Files" in docs/security.md. */
+/** The server's user cannot make root use a file: see "Files" in docs/operate/security.md. */
 @AnalyzeClasses(packages = "io.ec2cluster", importOptions = ImportOption.DoNotIncludeTests.class)
 class FileRulesTest {
   private static final Pattern OPENS_OR_CHANGES =

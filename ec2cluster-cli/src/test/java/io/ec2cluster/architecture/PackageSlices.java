@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * What may not know each other in a circle: every package is a slice, with exceptions that are
- * decided in docs/design-notes.md.
+ * decided in docs/internals/design-notes.md.
  */
 final class PackageSlices implements SliceAssignment {
   private static final String ROOT = "io.ec2cluster";

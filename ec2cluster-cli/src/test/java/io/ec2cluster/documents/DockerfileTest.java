@@ -70,6 +70,6 @@ class DockerfileTest {
     String command = "docker build -f ec2cluster-cli/Dockerfile -t ec2cluster .";
 
     assertThat(text).contains(command);
-    assertThat(Document.read("install.md").text()).contains(command);
+    assertThat(Document.read("start/install.md").text()).contains(command);
   }
 }

@@ -22,7 +22,7 @@ class EmbeddingTest {
   private final Document document;
 
   EmbeddingTest() throws IOException {
-    document = Document.read("embedding.md");
+    document = Document.read("applications/embedding.md");
   }
 
   @Test
@@ -44,7 +44,10 @@ class EmbeddingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"embedding.md, 4, first embedding", "elections.md, 1, embedding"})
+  @CsvSource({
+    "applications/embedding.md, 4, first embedding",
+    "applications/elections.md, 1, embedding"
+  })
   void everyExampleIsAWholeFileOfAProjectThatTheBuildCompiles(
       String title, int examples, String projects) throws IOException {
     Document page = Document.read(title);
@@ -64,7 +67,7 @@ class EmbeddingTest {
   @Test
   void theSpringProjectHasTheDriversDependencyAndUrlAndNoCodeOfOurs() throws IOException {
     Path spring = PROJECTS.resolve("spring");
-    String page = Document.read("jdbc.md").text();
+    String page = Document.read("applications/jdbc.md").text();
 
     assertThat(withoutIndentation(Files.readString(spring.resolve("pom.xml"))))
         .contains(withoutIndentation(BLOCK.matcher(page).results().toList().get(0).group(2)));

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/extending.md} agrees with the projects that the build compiles. */
+/** {@code docs/applications/extending.md} agrees with the projects that the build compiles. */
 class ExtendingTest {
   private static final Path PROJECT = Path.of("src", "it", "memcached");
 
   @Test
   void theFilesShownAreThoseOfTheProject() throws IOException {
-    Map<String, String> files = Document.read("extending.md").files();
+    Map<String, String> files = Document.read("applications/extending.md").files();
     String cron = "src/main/java/com/example/CronEngine.java";
 
     assertThat(PROJECT.resolveSibling("first").resolve(cron)).hasContent(files.remove(cron));

@@ -22,7 +22,7 @@ class GettingStartedTest {
 
   @Test
   void theTutorialHasOneConfigurationWithFailoverAndBackups() throws IOException {
-    assertThat(Document.read("getting-started.md").yaml())
+    assertThat(Document.read("start/getting-started.md").yaml())
         .singleElement()
         .satisfies(this::assertReadable)
         .asString()
@@ -32,13 +32,13 @@ class GettingStartedTest {
   @ParameterizedTest
   @ValueSource(strings = {"redis", "etcd", "rds", "elb"})
   void everyOtherEngineHasAConfigurationThatIsRead(String engine) throws IOException {
-    assertThat(Document.read(engine + ".md").yaml())
+    assertThat(Document.read("engines/" + engine + ".md").yaml())
         .anyMatch(text -> ("\n" + text).contains("\n" + engine + ":"))
         .allSatisfy(this::assertReadable);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"aws.md", "configuration.md"})
+  @ValueSource(strings = {"operate/aws.md", "reference/configuration.md"})
   void theConfigurationsOfTheOtherDocumentsAreRead(String name) throws IOException {
     assertThat(Document.read(name).yaml()).isNotEmpty().allSatisfy(this::assertReadable);
   }
@@ -53,7 +53,9 @@ class GettingStartedTest {
   @Test
   void theUnitsThatAreEnabledAreThere() throws IOException {
     StringBuilder text = new StringBuilder();
-    for (String page : List.of("getting-started.md", "redis.md", "etcd.md", "elb.md")) {
+    for (String page :
+        List.of(
+            "start/getting-started.md", "engines/redis.md", "engines/etcd.md", "engines/elb.md")) {
       text.append(Document.read(page).text());
     }
     Stream<String> named = UNIT.matcher(text).results().map(found -> found.group());

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Each guarantee of {@code docs/guarantees.md} names tests, and these run for every commit. */
+/**
+ * Each guarantee of {@code docs/reference/guarantees.md} names tests, and these run for every
+ * commit.
+ */
 class GuaranteesTest {
   /** A paragraph that begins in bold, and the list below it. */
   private static final Pattern GUARANTEE = Pattern.compile("(?m)^\\*\\*.*\\n(\\n(- .*\\n)+)?");
@@ -28,7 +31,7 @@ class GuaranteesTest {
   void everyGuaranteeHasConditionsLimitsAndATest() throws IOException {
     List<String> guarantees =
         GUARANTEE
-            .matcher(Document.read("guarantees.md").text())
+            .matcher(Document.read("reference/guarantees.md").text())
             .results()
             .map(MatchResult::group)
             .toList();
@@ -44,7 +47,7 @@ class GuaranteesTest {
   @Test
   void noTestOfAGuaranteeIsLeftToTheFullRun() throws IOException {
     List<MatchResult> tests =
-        Document.read("guarantees.md")
+        Document.read("reference/guarantees.md")
             .text()
             .lines()
             .filter(line -> line.startsWith("- Test"))

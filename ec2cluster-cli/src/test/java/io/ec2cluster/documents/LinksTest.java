@@ -33,17 +33,17 @@ class LinksTest {
 
   @Test
   void aLinkThatLeadsNowhereIsNoticed() {
-    Path document = PROJECT.resolve("docs/configuration.md");
+    Path document = PROJECT.resolve("docs/reference/configuration.md");
 
     assertThat(new Link(document, "configuration.md", "exit-codes").leads()).isTrue();
     assertThat(new Link(document, "", "exit-codes").leads()).isTrue();
-    assertThat(new Link(document, "../README.md", "").leads()).isTrue();
+    assertThat(new Link(document, "../../README.md", "").leads()).isTrue();
     assertThat(new Link(document, "configuration.md", "exit-kodes").leads()).isFalse();
     assertThat(new Link(document, "konfiguration.md", "").leads()).isFalse();
   }
 
   private static List<Path> documents() throws IOException {
-    try (Stream<Path> docs = Files.list(PROJECT.resolve("docs"))) {
+    try (Stream<Path> docs = Files.walk(PROJECT.resolve("docs"))) {
       return Stream.concat(
               Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md").map(PROJECT::resolve), docs)
           .filter(file -> file.toString().endsWith(".md"))

@@ -39,11 +39,11 @@ class NamedCodeTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "guarantees.md",
-        "architecture.md",
-        "design-notes.md",
-        "contributing.md",
-        "extending.md"
+        "reference/guarantees.md",
+        "internals/architecture.md",
+        "internals/design-notes.md",
+        "internals/contributing.md",
+        "applications/extending.md"
       })
   void everyNamedClassAndMethodExists(String page) throws IOException {
     String text = Document.read(page).text();
@@ -62,7 +62,7 @@ class NamedCodeTest {
   @Test
   void everyFolderInTheArchitectureTablesExists() throws IOException {
     List<String> folders =
-        Document.read("architecture.md")
+        Document.read("internals/architecture.md")
             .text()
             .lines()
             .filter(line -> line.startsWith("|") && !line.startsWith("|-"))
@@ -79,7 +79,9 @@ class NamedCodeTest {
   @Test
   void contributingListsExactlyTheScriptsOfCi() throws IOException {
     String table =
-        Document.read("contributing.md").text().replaceFirst("(?s).*### Scripts(.*?)\n#.*", "$1");
+        Document.read("internals/contributing.md")
+            .text()
+            .replaceFirst("(?s).*### Scripts(.*?)\n#.*", "$1");
     Stream<String> listed =
         Pattern.compile("(?m)^\\| `([\\w-]+)/?` ").matcher(table).results().map(at -> at.group(1));
 

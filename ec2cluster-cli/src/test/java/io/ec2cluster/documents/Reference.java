@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes {@code docs/reference.md} from what the code declares. For one use. */
+/** Writes {@code docs/reference/commands.md} from what the code declares. For one use. */
 final class Reference {
   private static final List<Class<?>> FORMS =
       List.of(

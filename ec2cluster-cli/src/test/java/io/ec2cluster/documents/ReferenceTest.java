@@ -9,12 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/reference.md} says what the code says. */
+/** {@code docs/reference/commands.md} says what the code says. */
 class ReferenceTest {
-  private static final Path WRITTEN = Path.of("target", "reference.md");
+  private static final Path WRITTEN = Path.of("target", "commands.md");
 
   private static final String REMEDY =
-      "to replace it: cp ec2cluster-cli/target/reference.md docs/reference.md";
+      "to replace it: cp ec2cluster-cli/target/commands.md docs/reference/commands.md";
 
   private final DocumentedProgram program = DocumentedProgram.installed();
 
@@ -24,12 +24,12 @@ class ReferenceTest {
     Files.createDirectories(WRITTEN.getParent());
     Files.writeString(WRITTEN, text);
 
-    String kept = Document.read("reference.md").text();
+    String kept = Document.read("reference/commands.md").text();
 
     assertThat(text.lines().filter(line -> kept.lines().noneMatch(line::equals)))
-        .as("lines that docs/reference.md lacks; " + REMEDY)
+        .as("lines that docs/reference/commands.md lacks; " + REMEDY)
         .isEmpty();
-    assertThat(kept.equals(text)).as("docs/reference.md is the same; " + REMEDY).isTrue();
+    assertThat(kept.equals(text)).as("docs/reference/commands.md is the same; " + REMEDY).isTrue();
   }
 
   @Test

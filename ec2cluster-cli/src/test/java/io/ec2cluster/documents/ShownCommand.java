@@ -50,7 +50,7 @@ public record ShownCommand(String place, String text, Form form) {
       return Stream.of(Stream.of(PROJECT.resolve("README.md")), documents, units)
           .flatMap(files -> files)
           .filter(file -> file.toString().matches(".*\\.(md|service|timer)"))
-          .filter(file -> !file.endsWith("reference.md"))
+          .filter(file -> !file.endsWith("reference/commands.md"))
           .sorted()
           .toList();
     }

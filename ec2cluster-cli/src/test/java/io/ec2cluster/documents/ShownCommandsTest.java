@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * ShownCommandsIT} runs those that stand in blocks.
  */
 class ShownCommandsTest {
-  /** The engine of {@code docs/extending.md} is not part of the program. */
+  /** The engine of {@code docs/applications/extending.md} is not part of the program. */
   private final DocumentedProgram program = DocumentedProgram.installed().with("memcached");
 
   @Test

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The engine of one file in {@code docs/extending.md}: compiled as it stands there, and tested. */
+/**
+ * The engine of one file in {@code docs/applications/extending.md}: compiled as it stands there,
+ * and tested.
+ */
 @Tag("ci")
 class SmallerEngineTest extends RoleEngineContract {
   private static final String NAME = "CronEngine";
@@ -51,7 +54,7 @@ class SmallerEngineTest extends RoleEngineContract {
   @BeforeAll
   static void compile(@TempDir Path classes) throws IOException {
     String text =
-        Document.read("extending.md").java().stream()
+        Document.read("applications/extending.md").java().stream()
             .filter(block -> block.contains("class " + NAME))
             .findFirst()
             .orElseThrow();

@@ -192,7 +192,7 @@ final class Application implements AutoCloseable {
 
   /**
    * Notes that a frozen machine has woken up between two moments. Its server and its watchdog run
-   * again at the same instant, so a client on it can still write (docs/guarantees.md).
+   * again at the same instant, so a client on it can still write (docs/reference/guarantees.md).
    */
   void wokeUp(Host node, long earliest, long latest) {
     beforeWatchdog =

@@ -50,7 +50,7 @@ abstract class ByManual {
     cluster = new Cluster(vpc, engine, name, nodes);
     home = vpc.launch("application");
     Manual manual = new Manual(nodes);
-    String page = engine == Engine.POSTGRES ? "getting-started.md" : "redis.md";
+    String page = engine == Engine.POSTGRES ? "start/getting-started.md" : "engines/redis.md";
     List<Block> blocks = Manual.section(page, "Set up " + engine.title);
     manual.prepareNodes();
     manual.follow(blocks.subList(0, 1));
@@ -65,7 +65,8 @@ abstract class ByManual {
         new Application(cluster, home, nodes.get(0).run("cat /etc/ec2cluster/app.password"));
 
     nodes.get(0).run("ec2cluster coordination create");
-    cluster.configure(Manual.section("failover.md", "Automatic failover").get(0).text() + HOOK);
+    cluster.configure(
+        Manual.section("operate/failover.md", "Automatic failover").get(0).text() + HOOK);
     Await.until(() -> nodes.get(0).run("ec2cluster lease move --to table"));
   }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The recipes that list the members' names, through silent deaths with late DNS: see
- * docs/benchmarks.md. It runs only by its name.
+ * docs/reference/benchmarks.md. It runs only by its name.
  */
 @OnHosts
 @Timeout(value = 1, unit = TimeUnit.HOURS)

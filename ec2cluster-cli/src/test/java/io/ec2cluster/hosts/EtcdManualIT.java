@@ -30,7 +30,7 @@ class EtcdManualIT {
       Manual manual = new Manual(nodes);
 
       manual.prepareNodes();
-      manual.follow(Manual.section("etcd.md", "Set up etcd"));
+      manual.follow(Manual.section("engines/etcd.md", "Set up etcd"));
 
       String etcdctl =
           "etcdctl --endpoints=https://%s:2379 --cacert app-tls/authority.pem --cert app-tls/app.pem --key app-tls/app.key ";

@@ -128,7 +128,7 @@ class EtcdTemplateIT {
       node.run("PATIENCE=1 DNS_PATIENCE=30 bash /root/user-data");
       Await.until(() -> assertThat(node.log()).contains("is formed and no quorum of it answers"));
       node.runAsOperator("aws s3 cp s3://programs/etcd/volume - | tar -xzC /mnt");
-      node.run(Manual.section("etcd.md", "Restore from a kept volume").get(0).text());
+      node.run(Manual.section("engines/etcd.md", "Restore from a kept volume").get(0).text());
 
       assertThat(etcdctl(client, node, "get key --print-value-only")).isEqualTo("kept");
     }

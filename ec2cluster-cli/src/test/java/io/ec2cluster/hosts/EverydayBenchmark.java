@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * An idle node, {@code status} and {@code handover} beside Patroni: see docs/benchmarks.md. It runs
- * only by its name.
+ * An idle node, {@code status} and {@code handover} beside Patroni: see
+ * docs/reference/benchmarks.md. It runs only by its name.
  */
 @OnHosts
 @Timeout(value = 3, unit = TimeUnit.HOURS)

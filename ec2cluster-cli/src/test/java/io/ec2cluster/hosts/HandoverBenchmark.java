@@ -15,8 +15,8 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A handover's break with lag, with much data, and beside Patroni: see docs/benchmarks.md. It runs
- * only by its name.
+ * A handover's break with lag, with much data, and beside Patroni: see
+ * docs/reference/benchmarks.md. It runs only by its name.
  */
 @OnHosts
 @Timeout(value = 1, unit = TimeUnit.HOURS)

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
-/** Failovers beside Patroni and Sentinel: see docs/benchmarks.md. It runs only by its name. */
+/**
+ * Failovers beside Patroni and Sentinel: see docs/reference/benchmarks.md. It runs only by its
+ * name.
+ */
 @OnHosts
 @Timeout(value = 3, unit = TimeUnit.HOURS)
 class HostsBenchmark {

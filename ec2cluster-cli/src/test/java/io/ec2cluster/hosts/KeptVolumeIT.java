@@ -71,7 +71,7 @@ class KeptVolumeIT {
   }
 
   private static void restore(Engine engine, List<Host> nodes) throws IOException {
-    List<Manual.Block> blocks = Manual.section("troubleshooting.md", "Get the data back");
+    List<Manual.Block> blocks = Manual.section("on-call/troubleshooting.md", "Get the data back");
     Host first = nodes.get(0);
     Await.each(nodes, node -> node.run(blocks.get(0).text()));
     first.runAsOperator("aws s3 cp %s - | tar -xC /mnt".formatted(VOLUME));

@@ -53,7 +53,7 @@ final class Manual {
   /** Copies the package to each node, and installs it as "Getting started" does. */
   void prepareNodes() throws IOException {
     nodes.forEach(node -> node.upload(Program.deb(), "/srv/" + Program.deb().getFileName()));
-    follow(section("getting-started.md", "Prepare EC2 nodes"));
+    follow(section("start/getting-started.md", "Prepare EC2 nodes"));
     nodes.forEach(ClassArchive::install);
   }
 

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A move of 2 GB from Postgres 15 to 17: see docs/benchmarks.md. It runs only by its name. */
+/**
+ * A move of 2 GB from Postgres 15 to 17: see docs/reference/benchmarks.md. It runs only by its
+ * name.
+ */
 @OnHosts
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class MigrationBenchmark {

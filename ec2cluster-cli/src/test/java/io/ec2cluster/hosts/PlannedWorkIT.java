@@ -26,7 +26,7 @@ class PlannedWorkIT {
       Cluster cluster =
           new Cluster(vpc, Engine.POSTGRES, Stack.NAME, stack.launch(Engine.POSTGRES.dataFolder));
       PooledLoad load = new PooledLoad(cluster, vpc.launch("application"));
-      String recipe = Manual.section("maintenance.md", "A new minor version").get(0).text();
+      String recipe = Manual.section("operate/maintenance.md", "A new minor version").get(0).text();
       Duration longest =
           load.during(() -> {
             changeSettings(cluster);

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The engine of {@code docs/extending.md}, built before as a project of its own, in the jar that is
- * shipped: from the folder of plug-ins and on the class path.
+ * The engine of {@code docs/applications/extending.md}, built before as a project of its own, in
+ * the jar that is shipped: from the folder of plug-ins and on the class path.
  */
 @Tag("ci")
 @Timeout(180)
@@ -40,7 +40,7 @@ class ExtendingIT {
   ExtendingIT(@TempDir Path folder) throws IOException {
     this.folder = folder;
     this.processes = new Processes(folder);
-    this.document = Document.read("extending.md");
+    this.document = Document.read("applications/extending.md");
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       this.port = free.getLocalPort();
     }

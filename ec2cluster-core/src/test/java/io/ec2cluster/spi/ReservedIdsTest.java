@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class ReservedIdsTest {
-  private static final Path DOCUMENT = Path.of("..", "docs", "extending.md");
+  private static final Path DOCUMENT = Path.of("..", "docs", "applications/extending.md");
   private static final String LAST_WORDS_BEFORE = "keys of the configuration:";
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The clients that have a recipe in docs/connecting.md. Each has a writer in {@code
+ * The clients that have a recipe in docs/applications/connecting.md. Each has a writer in {@code
  * src/test/clients}, in which the recipe can replace the lines from BEGIN DEFAULTS to END DEFAULTS.
  * Its two workers each write every 200 ms as the user "app", and print "ok" or "failed MESSAGE".
  */
@@ -99,7 +99,7 @@ public enum Client {
   static String recipe(String heading) throws IOException {
     Matcher block =
         Pattern.compile("(?s)\n### " + heading + "\n\n```\\w+\n(.*?)```")
-            .matcher(Document.read("connecting.md").text());
+            .matcher(Document.read("applications/connecting.md").text());
     assertThat(block.find()).as("the manual has a recipe for %s", heading).isTrue();
     return block.group(1);
   }

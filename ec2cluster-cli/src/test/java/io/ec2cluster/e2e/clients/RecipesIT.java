@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The recipes of docs/connecting.md, as they stand there, against real clusters without the
- * members' names, so that a list falls back on the primary name. Each test has a thread of its own,
- * which it moves into a new network namespace.
+ * The recipes of docs/applications/connecting.md, as they stand there, against real clusters
+ * without the members' names, so that a list falls back on the primary name. Each test has a thread
+ * of its own, which it moves into a new network namespace.
  */
 @Tag("ci")
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -21,7 +21,8 @@ class EtcdStatusIT {
       nodes.awaitHealthy();
 
       // The manual's cluster has TLS, and these nodes have none.
-      assertPrinted("etcd.md", "nodes present", nodes.status().replace("http://", "https://"));
+      assertPrinted(
+          "engines/etcd.md", "nodes present", nodes.status().replace("http://", "https://"));
     }
   }
 }

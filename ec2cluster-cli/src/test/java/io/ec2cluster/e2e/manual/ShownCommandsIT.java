@@ -64,9 +64,9 @@ import software.amazon.awssdk.services.rds.RdsClient;
  * web}, here {@code web1}, as the nodes share a supervisor; and configurations, which name free
  * ports and folders of the test. Role engines, etcd and HAProxy work over the local back end; RDS
  * is moto's, and so is the table of {@code coordination create}. {@code ExtendingIT} runs the block
- * of {@code docs/extending.md} as a whole, {@code FromPatroniIT} the lines of {@code
- * docs/from-patroni.md}, and {@code MigrateIT} those of {@code docs/migrate.md}. What is only
- * named, in sentences and tables, is not run: {@code ShownCommandsTest} reads it.
+ * of {@code docs/applications/extending.md} as a whole, {@code FromPatroniIT} the lines of {@code
+ * docs/reference/from-patroni.md}, and {@code MigrateIT} those of {@code docs/operate/migrate.md}.
+ * What is only named, in sentences and tables, is not run: {@code ShownCommandsTest} reads it.
  *
  * <p>To be run whole: alone, a method leaves the lines of the others over.
  */
@@ -78,17 +78,17 @@ import software.amazon.awssdk.services.rds.RdsClient;
 class ShownCommandsIT {
   private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
   private static final String README = "README.md";
-  private static final String STARTING = "docs/getting-started.md";
-  private static final String NODES = "docs/nodes.md";
-  private static final String BACKUPS = "docs/backups.md";
-  private static final String MAINTENANCE = "docs/maintenance.md";
-  private static final String TROUBLESHOOTING = "docs/troubleshooting.md";
-  private static final String STORAGE = "docs/role-storage.md";
-  private static final String CONFIG = "docs/cluster-config.md";
-  private static final String REDIS = "docs/redis.md";
-  private static final String ETCD = "docs/etcd.md";
-  private static final String ELB = "docs/elb.md";
-  private static final String RDS = "docs/rds.md";
+  private static final String STARTING = "docs/start/getting-started.md";
+  private static final String NODES = "docs/operate/nodes.md";
+  private static final String BACKUPS = "docs/operate/backups.md";
+  private static final String MAINTENANCE = "docs/operate/maintenance.md";
+  private static final String TROUBLESHOOTING = "docs/on-call/troubleshooting.md";
+  private static final String STORAGE = "docs/on-call/aws-outages.md";
+  private static final String CONFIG = "docs/operate/cluster-config.md";
+  private static final String REDIS = "docs/engines/redis.md";
+  private static final String ETCD = "docs/engines/etcd.md";
+  private static final String ELB = "docs/engines/elb.md";
+  private static final String RDS = "docs/engines/rds.md";
   private static final String UNITS = "ec2cluster-cli/deploy/systemd/ec2cluster-";
   private static final String REGION = "eu-west-1";
   private static final String SCHEDULE = "schedule: [{calendar: \"0 1 * * *\", max-replicas: 1}]";
@@ -119,9 +119,9 @@ class ShownCommandsIT {
 
   @AfterAll
   void noCommandIsLeftOver() throws IOException {
-    Document.read("extending.md")
+    Document.read("applications/extending.md")
         .commands()
-        .forEach(block -> shown.takeBlock("docs/extending.md", block));
+        .forEach(block -> shown.takeBlock("docs/applications/extending.md", block));
     // EtcdTemplateIT runs the block of this line as a whole.
     shown.take(ETCD, "ec2cluster etcd restore --snapshot /mnt/main/member/snap/db");
     // EtcdManualIT runs this one.
@@ -133,8 +133,8 @@ class ShownCommandsIT {
     shown.take(BACKUPS, table);
     shown.take(BACKUPS, table + " --with-dependents --merge");
     // EarlierStackIT runs these on a host whose group has left a volume behind.
-    shown.take("docs/aws.md", "ec2cluster volumes prune --dry-run");
-    shown.take("docs/aws.md", "ec2cluster volumes prune");
+    shown.take("docs/operate/aws.md", "ec2cluster volumes prune --dry-run");
+    shown.take("docs/operate/aws.md", "ec2cluster volumes prune");
 
     assertThat(shown.left())
         .as("shown, and run by no test")
@@ -147,7 +147,7 @@ class ShownCommandsIT {
     for (ToolResult result :
         List.of(
             terminal.type(STARTING, "ec2cluster --version"),
-            terminal.type("docs/install.md", "ec2cluster-cli/bin/ec2cluster --version"))) {
+            terminal.type("docs/start/install.md", "ec2cluster-cli/bin/ec2cluster --version"))) {
       assertThat(result.output()).matches("ec2cluster \\S+\n");
     }
   }
@@ -160,7 +160,7 @@ class ShownCommandsIT {
     Terminal node = terminal.on(folder);
 
     node.type(
-        "docs/predecessors.md",
+        "docs/reference/predecessors.md",
         "ec2cluster config import /etc/ec2cluster_settings.py --output-file"
             + " /etc/ec2cluster/config.yaml",
         Map.of(
@@ -170,7 +170,7 @@ class ShownCommandsIT {
             folder.resolve("config.yaml").toString()));
 
     assertThat(folder.resolve("config.yaml")).content().contains("master.%(cluster)s.example.com");
-    assertThat(node.type("docs/predecessors.md", "ec2cluster config check").output())
+    assertThat(node.type("docs/reference/predecessors.md", "ec2cluster config check").output())
         .contains("no problems");
   }
 
@@ -234,15 +234,15 @@ class ShownCommandsIT {
       two.type(NODES, "ec2cluster init");
       nodes.assertReplicates(first, List.of(second));
       assertHealthy(two.type(NODES, "ec2cluster status"));
-      ToolResult doctor = two.type("docs/install.md", "ec2cluster doctor");
+      ToolResult doctor = two.type("docs/start/install.md", "ec2cluster doctor");
       assertNoProblems(doctor);
-      assertPrinted("troubleshooting.md", "VERDICT", doctor.output());
+      assertPrinted("on-call/troubleshooting.md", "VERDICT", doctor.output());
 
       one.type(NODES, "ec2cluster handover");
       nodes.assertReplicates(second, List.of(first));
       nodes.run(second, "pool", "check").expect(0);
       nodes.kill(second);
-      assertPrinted("troubleshooting.md", "POSITION", status(nodes, first));
+      assertPrinted("on-call/troubleshooting.md", "POSITION", status(nodes, first));
       one.type(TROUBLESHOOTING, "ec2cluster promote");
       assertThat(nodes.isPrimary(first)).isTrue();
       two.type(TROUBLESHOOTING, "ec2cluster rejoin");
@@ -251,7 +251,8 @@ class ShownCommandsIT {
       two.type(UNITS + "init.service", "/usr/bin/ec2cluster init");
       two.type(UNITS + "pool-check.service", "/usr/bin/ec2cluster pool check");
       assertThat(nodes.zone()).contains("replica.maindb.example.com. 60 IN A 127.0.0.12");
-      ToolRun ofOne = one.serve("docs/agent.md", "ec2cluster agent", "postgres: runs as primary");
+      ToolRun ofOne =
+          one.serve("docs/operate/monitoring.md", "ec2cluster agent", "postgres: runs as primary");
       ToolRun ofTwo =
           two.serve(
               UNITS + "agent.service", "/usr/bin/ec2cluster agent", "postgres: runs as replica");
@@ -288,10 +289,10 @@ class ShownCommandsIT {
         assertThat(two.type(BACKUPS, "ec2cluster backup list").output())
             .contains("can be restored from");
         nodes.awaitSuccess(first, "failover");
-        String failover = one.type("docs/failover.md", "ec2cluster failover").output();
+        String failover = one.type("docs/operate/failover.md", "ec2cluster failover").output();
         assertThat(failover).contains(second.id() + " would take over");
-        assertPrinted("getting-started.md", "TAKES OVER", failover);
-        assertPrinted("nodes.md", "POSITION", status(nodes, first));
+        assertPrinted("start/getting-started.md", "TAKES OVER", failover);
+        assertPrinted("operate/nodes.md", "POSITION", status(nodes, first));
         assertHealthy(two.type(STARTING, "sudo ec2cluster status"));
         assertThat(one.type(CONFIG, "ec2cluster restart --all --pending").toString())
             .contains("no restart is pending on");
@@ -330,9 +331,9 @@ class ShownCommandsIT {
       }
       nodes.awaitSuccess(first, "failover");
       one.type(STARTING, "sudo ec2cluster failover");
-      one.type("docs/failover.md", "ec2cluster failover pause --for 2h");
+      one.type("docs/operate/failover.md", "ec2cluster failover pause --for 2h");
       assertThat(nodes.run(first, "failover").toString()).contains("failover is paused until");
-      one.type("docs/failover.md", "ec2cluster failover resume");
+      one.type("docs/operate/failover.md", "ec2cluster failover resume");
       nodes.awaitSuccess(first, "failover");
 
       one.type(CONFIG, "ec2cluster reload");
@@ -478,7 +479,7 @@ class ShownCommandsIT {
         .contains("done: make the table");
     assertThat(beforeMoto("elb").type(ELB, "ec2cluster elb coordination create").errors())
         .contains("already so: make the table");
-    for (String page : List.of(STARTING, STORAGE, "docs/aws.md")) {
+    for (String page : List.of(STARTING, STORAGE, "docs/operate/aws.md")) {
       assertThat(beforeMoto("elb").type(page, "ec2cluster coordination create").errors())
           .contains("already so: make the table");
     }
@@ -511,7 +512,8 @@ class ShownCommandsIT {
       assertThat(instances(rds)).containsExactly("cluster1m01", "cluster1s01", "cluster1s02");
       anywhere.type(RDS, "ec2cluster rds create-cluster cluster1 --max-replicas 1");
       assertThat(instances(rds)).containsExactly("cluster1m01", "cluster1s01");
-      assertPrinted("rds.md", "ENDPOINT", anywhere.type(RDS, "ec2cluster rds status").output());
+      assertPrinted(
+          "engines/rds.md", "ENDPOINT", anywhere.type(RDS, "ec2cluster rds status").output());
       assertThat(anywhere.type(RDS, "ec2cluster rds schedule cluster1 --format systemd").output())
           .contains("OnCalendar=", "rds", "create-cluster");
 
@@ -550,7 +552,8 @@ class ShownCommandsIT {
       Terminal one = terminal.on(folder.resolve("fleet/node1"));
 
       assertNoProblems(one.type(ELB, "sudo ec2cluster doctor elb"));
-      assertPrinted("elb.md", "may leave", one.type(ELB, "sudo ec2cluster elb count").output());
+      assertPrinted(
+          "engines/elb.md", "may leave", one.type(ELB, "sudo ec2cluster elb count").output());
       one.type(ELB, "sudo ec2cluster elb restart web --dry-run", web);
       assertThat(fleet.starts(1)).isEqualTo(1);
       one.type(ELB, "sudo ec2cluster elb restart web", web);
@@ -602,7 +605,7 @@ class ShownCommandsIT {
         "\npostgres:\n  data-directory: data\n  port: %d\n  user: %s\n"
             .formatted(nodes.port(), ServerFolder.user("postgres"));
     String shared =
-        shownConfiguration("getting-started.md", "postgres:")
+        shownConfiguration("start/getting-started.md", "postgres:")
                 .replace("zone-id: Z0123456789ABC", "zone: example.com")
                 .replace("/etc/ec2cluster", nodes.folder().toString())
                 .replace("172.31.0.0/16", "127.0.0.0/8")

@@ -19,7 +19,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 
-/** What the driver and its listening cost: see docs/benchmarks.md. It runs only by its name. */
+/**
+ * What the driver and its listening cost: see docs/reference/benchmarks.md. It runs only by its
+ * name.
+ */
 class DriverBenchmark {
   private static final int LISTENERS = 1000;
 

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of Patroni is adopted by the commands of {@code docs/from-patroni.md}, hands its role
- * over, and is given back. Systemd's part is done by the test.
+ * A cluster of Patroni is adopted by the commands of {@code docs/reference/from-patroni.md}, hands
+ * its role over, and is given back. Systemd's part is done by the test.
  */
 @Tag("ci")
 @Tag("full")
 @Timeout(300)
 public class FromPatroniIT {
-  public static final String PAGE = "docs/from-patroni.md";
+  public static final String PAGE = "docs/reference/from-patroni.md";
   private static final Pattern DROP = Pattern.compile("psql -c \"(SELECT .*)\"");
 
   /** Takes its time where it is not there yet. */
@@ -42,7 +42,7 @@ public class FromPatroniIT {
   @Test
   void clusterIsAdoptedWithoutACopyAndGivenBack(@TempDir Path folder)
       throws IOException, InterruptedException {
-    String page = Document.read("from-patroni.md").text();
+    String page = Document.read("reference/from-patroni.md").text();
     ShownLines shown = ShownLines.all();
     try (PostgresNodes nodes =
             new PostgresNodes(BackEnd.localWithRemote().with("replication-user: ec2cluster", ""));

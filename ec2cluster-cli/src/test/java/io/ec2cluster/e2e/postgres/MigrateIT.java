@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 public class MigrateIT {
   /** The page whose lines are run here. */
-  public static final String PAGE = "docs/migrate.md";
+  public static final String PAGE = "docs/operate/migrate.md";
 
   private static final String SHOWN_URL = "postgresql://master@old.example.com:5432";
   private static final String SHOWN_FILE = "/root/old.password";

@@ -71,7 +71,7 @@ class PostgresHealingIT {
         .contains("\"cause\" : \"silent\"", "\"lostCommits\" : 2")
         .containsPattern("\"tookMillis\" : \\d{5}");
     assertPrinted(
-        "failover.md", "TAKEOVER", nodes.startWithText(first, "failover").await().output());
+        "operate/failover.md", "TAKEOVER", nodes.startWithText(first, "failover").await().output());
     assertThat(agent(second).errors())
         .content()
         .containsPattern(

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * A real HAProxy that sends writers to whichever node answers 200 to {@code /primary}, set up as
- * docs/connecting.md says. Closing it ends it.
+ * docs/applications/connecting.md says. Closing it ends it.
  */
 final class PrimaryProxy implements AutoCloseable {
   private final Process process;

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the pooler and a synchronous replica add to a transaction: see docs/benchmarks.md. It runs
- * only by its name.
+ * What the pooler and a synchronous replica add to a transaction: see docs/reference/benchmarks.md.
+ * It runs only by its name.
  */
 class TransactionBenchmark {
   private static final int ROUNDS = Integer.getInteger("ec2cluster.test.rounds", 5);

@@ -41,9 +41,10 @@ class AlarmsIT {
   void everyAlarmLinksToAHeadingOfTheInstalledManual() throws IOException {
     String rules = Files.readString(RULES);
     List<String> headings =
-        all("(?m)^## (.*)", Files.readString(Path.of("..", "docs", "troubleshooting.md"))).stream()
+        all("(?m)^## (.*)", Files.readString(Path.of("..", "docs", "on-call/troubleshooting.md")))
+            .stream()
             .map(heading -> heading.toLowerCase(Locale.ROOT).replace(' ', '-'))
-            .map(anchor -> "/usr/share/doc/ec2cluster/manual/troubleshooting.md#" + anchor)
+            .map(anchor -> "/usr/share/doc/ec2cluster/manual/on-call/troubleshooting.md#" + anchor)
             .toList();
 
     assertThat(all("runbook: (\\S+)", rules))
@@ -57,7 +58,7 @@ class AlarmsIT {
     assertThat(
             all(
                 "(?m)^\\| `([a-z-]+` \\| \\w+) \\|",
-                Files.readString(Path.of("..", "docs", "troubleshooting.md"))))
+                Files.readString(Path.of("..", "docs", "on-call/troubleshooting.md"))))
         .containsExactlyElementsOf(
             Stream.of(HealthCheck.values())
                 .map(check -> check.id() + "` | " + KebabCase.ofConstant(check.severity()))

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The engines of {@code docs/extending.md}, cron and Memcached, fail over. */
+/** The engines of {@code docs/applications/extending.md}, cron and Memcached, fail over. */
 @Tag("ci")
 @Timeout(180)
 class OwnEngineFailoverIT {
@@ -43,7 +43,7 @@ class OwnEngineFailoverIT {
     Path classes = Files.createDirectories(folder.resolve("classes"));
     List<String> arguments =
         new ArrayList<>(List.of("-proc:none", "-cp", System.getProperty("java.class.path", "")));
-    String cron = Document.read("extending.md").java().get(0);
+    String cron = Document.read("applications/extending.md").java().get(0);
     arguments.add(Files.writeString(folder.resolve("CronEngine.java"), cron).toString());
     try (Stream<Path> memcached = Files.walk(Path.of("src/it/memcached/src/main/java"))) {
       memcached.filter(Files::isRegularFile).forEach(file -> arguments.add(file.toString()));

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Judges a run by docs/guarantees.md, from the side of the clients. */
+/** Judges a run by docs/reference/guarantees.md, from the side of the clients. */
 final class Guarantees {
   /**
    * What a takeover may lose: {@code failover-lag}, and the writes from the primary's last sample
@@ -208,7 +208,7 @@ final class Guarantees {
 
   /**
    * Whether any choice of a primary could lose data, so that the agents leave it to a person. See
-   * "After a crash" in docs/redis.md.
+   * "After a crash" in docs/engines/redis.md.
    */
   boolean mayWait() {
     if (!cluster.setup.automatic()) {

@@ -26,7 +26,10 @@ final class Host {
   private static final Duration INIT_RESTART = Duration.ofSeconds(30);
   private static final OptionalInt GUARD_FAILED = OptionalInt.of(255);
 
-  /** For how long docs/guarantees.md lets a machine accept writes after it has been frozen. */
+  /**
+   * For how long docs/reference/guarantees.md lets a machine accept writes after it has been
+   * frozen.
+   */
   private static final Duration WAKING = Duration.ofMillis(300);
 
   /** The default of {@code StartLimitBurst=}. */

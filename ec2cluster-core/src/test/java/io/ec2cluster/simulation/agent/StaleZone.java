@@ -21,7 +21,9 @@ final class StaleZone {
     stale.begin(length);
   }
 
-  /** The boot guard is spared, because docs/guarantees.md admits that it could be misled. */
+  /**
+   * The boot guard is spared, because docs/reference/guarantees.md admits that it could be misled.
+   */
   List<RecordSet> list(DnsName top) {
     return stale.lasts() && !HostProcess.calling().is(Host.BOOT_GUARD)
         ? earlier.stream().filter(set -> set.name().isAtOrBelow(top)).toList()

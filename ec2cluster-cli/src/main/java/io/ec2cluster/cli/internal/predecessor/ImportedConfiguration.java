@@ -50,7 +50,7 @@ public record ImportedConfiguration(String file, Map<String, ?> values, List<Not
     List<String> comments = new ArrayList<>();
     comments.add("Made by 'ec2cluster config import' of " + file);
     comments.add(
-        "Before it is used, switch the predecessor off on every node: predecessors.md of the manual");
+        "Before it is used, switch the predecessor off on every node: see docs/reference/predecessors.md");
     if (!notes.isEmpty()) {
       comments.add("");
       notes.forEach(note -> comments.add("- " + note));

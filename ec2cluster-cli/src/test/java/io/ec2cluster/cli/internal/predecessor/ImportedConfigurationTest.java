@@ -226,7 +226,7 @@ class ImportedConfigurationTest {
 
   @Test
   void migrationPageBeginsWithTheOldToolAndNamesEverySetting() throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "predecessors.md"));
+    String page = Files.readString(Path.of("..", "docs", "reference/predecessors.md"));
 
     assertThat(page.lines().filter(line -> line.startsWith("## ")).findFirst())
         .hasValue("## 1. Switch the old tool off everywhere first");

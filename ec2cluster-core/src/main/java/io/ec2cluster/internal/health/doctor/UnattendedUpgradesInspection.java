@@ -67,7 +67,7 @@ final class UnattendedUpgradesInspection {
         ? Finding.ok("none in apt's lists; unattended upgrades leave the server alone")
         : Finding.warning(
             "not installed yet: " + String.join(", ", pending),
-            "see 'A new minor version' in the manual's maintenance.md");
+            "see 'A new minor version' in docs/operate/maintenance.md");
   }
 
   private CommandResult run(String... arguments) throws InterruptedException {

@@ -168,7 +168,7 @@ public final class NodeCertificate implements ServerCertificate {
     return Optional.of(issuer.getNotAfter().toInstant())
         .filter(end -> end.isBefore(context.time().now().plus(AUTHORITY_WARNING)))
         .map(end ->
-            "its certificate's authority ends on %s: see 'Replace the authority' in docs/security.md"
+            "its certificate's authority ends on %s: see 'Replace the authority' in docs/operate/security.md"
                 .formatted(end));
   }
 
@@ -184,7 +184,7 @@ public final class NodeCertificate implements ServerCertificate {
     requireKnown(stored);
     return health()
         .problem()
-        .map(problem -> Finding.warning(problem, "see 'Certificates' in docs/security.md"))
+        .map(problem -> Finding.warning(problem, "see 'Certificates' in docs/operate/security.md"))
         .orElseGet(() -> Finding.ok(folder.pair() + " is " + validity()));
   }
 

@@ -107,7 +107,7 @@ class QuorumTest {
   void theDocumentedExampleIsWhatIsComputed() throws IOException {
     Quorum quorum = quorum("2/3", 1);
 
-    assertThat(Files.readString(Path.of("..", "docs", "elb.md")))
+    assertThat(Files.readString(Path.of("..", "docs", "engines/elb.md")))
         .contains(
             "with 6 instances and `quorum: 2/3`, %d stay in service and %d may be out at once"
                 .formatted(quorum.floor(6), quorum.mayBeOut(6)),

@@ -85,7 +85,8 @@ public final class EtcdInspections {
     all.add(port("metrics", settings.ports().metrics()));
     all.add(
         new Inspection("group", "check etcd.group and the permissions to read it", this::group));
-    all.add(new Inspection("clients", "see 'TLS and users' in docs/etcd.md", this::clients));
+    all.add(
+        new Inspection("clients", "see 'TLS and users' in docs/engines/etcd.md", this::clients));
     if (settings.tls().isPresent()) {
       all.add(
           Inspection.of(

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /** Whom this node's etcd admits, and whether it may start with that. */
 public final class ClientAdmission {
   private static final String TURN_ON_TLS =
-      "set 'certificates' (in a running cluster, see 'Turn TLS on' in docs/etcd.md)";
+      "set 'certificates' (in a running cluster, see 'Turn TLS on' in docs/engines/etcd.md)";
 
   private final NodeFactory factory;
   private final EtcdSettings settings;

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The strings of docs/connecting.md for one cluster. They name the user and the database if the
- * configuration has only one, and never have a password.
+ * The strings of docs/applications/connecting.md for one cluster. They name the user and the
+ * database if the configuration has only one, and never have a password.
  */
 public final class ConnectionStrings {
   private static final int POSTGRES_PORT = 5432;

@@ -27,7 +27,8 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Simulated weeks under {@code rds run} and its alternatives. The method is in docs/benchmarks.md.
+ * Simulated weeks under {@code rds run} and its alternatives. The method is in
+ * docs/reference/benchmarks.md.
  */
 public final class WeeksBenchmark {
 

@@ -67,7 +67,7 @@ public final class ClusterCertificate implements TlsServer {
         && server.isRunning()
         && !folder().pair().toString().equals(server.inUse().written().get(FILE))) {
       throw new UsageException(
-          "certificates: found a server that runs without this setting, expected a stopped one, because its clients and the other members could no longer connect. Remove the setting, or see 'Turn it on in a running cluster' in docs/security.md; nothing was changed");
+          "certificates: found a server that runs without this setting, expected a stopped one, because its clients and the other members could no longer connect. Remove the setting, or see 'Turn it on in a running cluster' in docs/operate/security.md; nothing was changed");
     }
   }
 
