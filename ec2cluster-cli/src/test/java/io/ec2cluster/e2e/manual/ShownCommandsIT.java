@@ -580,7 +580,7 @@ class ShownCommandsIT {
    */
   private Terminal beforeMoto(String engine) throws IOException {
     Path node = Files.createDirectories(folder.resolve(engine));
-    String configuration = shownConfiguration(engine + ".md", engine + ":");
+    String configuration = shownConfiguration("engines/" + engine + ".md", engine + ":");
     Files.writeString(
         node.resolve("config.yaml"),
         configuration.replace("keep-at-least: 1", "keep-at-least: 1\n      " + SCHEDULE)
