@@ -11,6 +11,7 @@ import io.ec2cluster.internal.agent.backup.TrialRestoreScheduler;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.common.WakeUpSignal;
 import io.ec2cluster.internal.agent.common.Worker;
 import io.ec2cluster.internal.agent.http.Endpoints;
 import io.ec2cluster.internal.agent.http.HttpListener;
@@ -33,11 +34,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -48,6 +48,7 @@ import java.util.stream.Stream;
 public final class Agent {
   private static final Duration TICK = Duration.ofMillis(500);
   private static final Duration OUTDATED_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration IDLE = Duration.ofMinutes(1);
   private static final Duration BACKUP_TICK = Duration.ofSeconds(2);
 
   /**
@@ -61,7 +62,8 @@ public final class Agent {
   private final Time time;
   private final AgentLog log;
   private final ServiceNotice notice;
-  private final BlockingQueue<Throwable> faults = new LinkedBlockingQueue<>();
+  private final Queue<Throwable> faults = new ConcurrentLinkedQueue<>();
+  private final WakeUpSignal attention = new WakeUpSignal();
   private final List<RoleAgent> roles = new ArrayList<>();
   private final List<TaskScheduler> schedules = new ArrayList<>();
   private final List<Worker.Loop> loops = new ArrayList<>();
@@ -210,7 +212,7 @@ public final class Agent {
     }
     if (engine.module() instanceof RoleEngine) {
       new ForeignServerGuard(context, engine.engine()).admitAgent();
-      RoleAgent role = new RoleAgent(engine, wanted, log);
+      RoleAgent role = new RoleAgent(engine, wanted, log, attention::raise);
       roles.add(role);
       schedules.add(role.tasks());
       loops.addAll(role.actors());
@@ -265,7 +267,10 @@ public final class Agent {
       notice.ready();
       notice.status("listening at " + settings.agent().listen());
       while (roles.stream().noneMatch(RoleAgent::isOutdated)) {
-        Throwable fault = faults.poll(OUTDATED_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var _ =
+            attention.await(
+                roles.stream().anyMatch(RoleAgent::hasNewSettings) ? OUTDATED_INTERVAL : IDLE);
+        Throwable fault = faults.poll();
         if (fault != null) {
           throw new IllegalStateException("the agent cannot go on", fault);
         }
@@ -276,8 +281,13 @@ public final class Agent {
     }
   }
 
+  private void fail(Throwable fault) {
+    faults.add(fault);
+    attention.raise();
+  }
+
   private List<Worker> start(Stream<Worker.Loop> all) {
-    List<Worker> workers = all.map(loop -> new Worker(loop, log, faults)).toList();
+    List<Worker> workers = all.map(loop -> new Worker(loop, log, this::fail)).toList();
     workers.forEach(Worker::start);
     return workers;
   }

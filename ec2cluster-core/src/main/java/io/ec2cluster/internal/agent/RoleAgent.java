@@ -96,8 +96,12 @@ final class RoleAgent {
   private final ActionRunner runner;
   private final Reconciler reconciler;
 
-  /** Creates the parts without starting anything. */
-  RoleAgent(ManagedEngine engine, List<Task> due, AgentLog log) {
+  /**
+   * Creates the parts without starting anything.
+   *
+   * @param onNewSettings called when {@link #hasNewSettings} has become true
+   */
+  RoleAgent(ManagedEngine engine, List<Task> due, AgentLog log, Runnable onNewSettings) {
     OperationContext context = engine.context();
     this.engine = engine;
     this.time = context.time();
@@ -139,7 +143,10 @@ final class RoleAgent {
             FailoverPolicy.OBSERVE,
             () -> new ObserveModeLoop(engine, samples, maxAges, members, log));
     this.tasks = new TaskScheduler(engine, due, answers::runsAs, time, context.random(), log);
-    this.config = engine.shared().map(shared -> new ConfigCatchUp(engine, shared, samples, log));
+    this.config =
+        engine
+            .shared()
+            .map(shared -> new ConfigCatchUp(engine, shared, samples, log, onNewSettings));
     this.work = new WorkRequestWorker(engine, samples, config, log);
     this.poolers =
         Optional.of(engine.node())
@@ -275,11 +282,14 @@ final class RoleAgent {
     return loops;
   }
 
-  /** Whether the agent has to start again with other settings, and nothing would be cut off. */
+  /** Whether the agent has to start again with other settings. */
+  boolean hasNewSettings() {
+    return config.filter(ConfigCatchUp::isAgentOutdated).isPresent();
+  }
+
+  /** The same, and nothing would be cut off. */
   boolean isOutdated() {
-    return config.filter(ConfigCatchUp::isAgentOutdated).isPresent()
-        && !runner.isBusy()
-        && work.isIdle();
+    return hasNewSettings() && !runner.isBusy() && work.isIdle();
   }
 
   /** The loop that keeps the write lease. It has to end last. */

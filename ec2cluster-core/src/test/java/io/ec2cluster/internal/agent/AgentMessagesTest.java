@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,9 +121,7 @@ class AgentMessagesTest {
   private Worker started(Work round) {
     Worker worker =
         new Worker(
-            new Worker.Loop("work", round, () -> Thread.sleep(Long.MAX_VALUE)),
-            log,
-            new LinkedBlockingQueue<>());
+            new Worker.Loop("work", round, () -> Thread.sleep(Long.MAX_VALUE)), log, _ -> {});
     worker.start();
     return worker;
   }

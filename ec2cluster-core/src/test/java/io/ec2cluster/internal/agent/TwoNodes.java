@@ -111,14 +111,14 @@ public final class TwoNodes {
     this.names = ClusterSettings.Dns.of("Z1", "primary.example.com", replicaName);
     this.folder = folder;
     this.failover = failover;
-    this.agent = new RoleAgent(part(), List.of(), new AgentLog(listener()));
+    this.agent = new RoleAgent(part(), List.of(), new AgentLog(listener()), () -> {});
     run(1, "init", InitOptions.defaults());
     run(2, "init", InitOptions.defaults());
   }
 
   /** The agent's process dies, and another one begins. */
   void restartAgent() {
-    agent = new RoleAgent(part(), List.of(), new AgentLog(listener()));
+    agent = new RoleAgent(part(), List.of(), new AgentLog(listener()), () -> {});
   }
 
   /** The schedule of backups for the agent of i-1. */

@@ -63,6 +63,7 @@ public final class ConfigCatchUp {
   private final AgentLog log;
   private final Time time;
   private final ClusterSettings ofAgent;
+  private final Runnable onAgentOutdated;
   private final WakeUpSignal tried = new WakeUpSignal();
   private volatile boolean agentOutdated;
 
@@ -72,7 +73,11 @@ public final class ConfigCatchUp {
   private int failures;
 
   public ConfigCatchUp(
-      ManagedEngine engine, ManagedEngine.Shared shared, Samples samples, AgentLog log) {
+      ManagedEngine engine,
+      ManagedEngine.Shared shared,
+      Samples samples,
+      AgentLog log,
+      Runnable onAgentOutdated) {
     OperationContext context = engine.context();
     this.engine = engine;
     this.shared = shared;
@@ -82,6 +87,7 @@ public final class ConfigCatchUp {
     this.log = log;
     this.time = context.time();
     this.ofAgent = context.settings();
+    this.onAgentOutdated = onAgentOutdated;
   }
 
   /** Whether this node's version has other settings for the agent than it runs with. */
@@ -120,6 +126,9 @@ public final class ConfigCatchUp {
     Optional<CopyState> state = copy.find();
     samples.config(state);
     agentOutdated = config.outdates(ofAgent);
+    if (agentOutdated) {
+      onAgentOutdated.run();
+    }
     return state;
   }
 

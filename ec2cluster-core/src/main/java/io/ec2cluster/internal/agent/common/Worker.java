@@ -5,8 +5,8 @@ import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.internal.os.threads.DaemonThreads.Work;
 import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 
 /**
  * A thread that repeats some work until it is interrupted. A failure is reported once, and the next
@@ -19,7 +19,7 @@ public final class Worker {
   private final Thread thread;
   private final Loop loop;
   private final AgentLog log;
-  private final BlockingQueue<Throwable> faults;
+  private final Consumer<Throwable> faults;
   private final CountDownLatch first = new CountDownLatch(1);
 
   /** Needed beside the interrupt, which a round may mistake for the cancellation of an action. */
@@ -33,7 +33,7 @@ public final class Worker {
    *
    * @param faults receives errors that end the thread
    */
-  public Worker(Loop loop, AgentLog log, BlockingQueue<Throwable> faults) {
+  public Worker(Loop loop, AgentLog log, Consumer<Throwable> faults) {
     this.loop = loop;
     this.log = log;
     this.faults = faults;
@@ -72,7 +72,7 @@ public final class Worker {
     } catch (InterruptedException | InterruptedOperationException end) {
       Thread.currentThread().interrupt();
     } catch (Error fault) {
-      faults.add(fault);
+      faults.accept(fault);
     } finally {
       first.countDown();
     }

@@ -22,7 +22,6 @@ import java.util.Optional;
  *     send, so a receiver that has lasted a second counts too
  * @param startedMillis when it was started, in milliseconds since 1970
  * @param settingsLoadedMillis when it last read its settings, in milliseconds since 1970
- * @param waitForRestart the changed settings that need a restart
  * @param listenAddresses the setting {@code listen_addresses} in force
  */
 public record ServerState(
@@ -34,7 +33,6 @@ public record ServerState(
     boolean streamAccepted,
     long startedMillis,
     long settingsLoadedMillis,
-    List<String> waitForRestart,
     List<String> listenAddresses) {
   /** The settings that a primary does not use. A promotion removes them from its files. */
   public static final String RECOVERY_SETTINGS = "^(recovery_target|primary_|restore_command)";
@@ -48,20 +46,24 @@ public record ServerState(
              receiver.sender_host, receiver.sender_port,
              floor(extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint,
              floor(extract(epoch FROM pg_conf_load_time()) * 1000)::bigint,
-             (SELECT string_agg(name, ',' ORDER BY name) FROM pg_settings
-              WHERE pending_restart AND (pg_is_in_recovery() OR name !~ '%s')),
              current_setting('listen_addresses'),
              receiver.last_msg_send_time <> receiver.last_msg_receipt_time
                OR receiver.last_msg_receipt_time < clock_timestamp() - interval '1 s'
       FROM (SELECT 1) AS one
       LEFT JOIN pg_stat_wal_receiver AS receiver ON receiver.status = 'streaming';
+      """;
+
+  /** A question of its own, because {@code pg_settings} costs more than all the rest of a probe. */
+  private static final String PENDING_RESTART =
+      """
+      SELECT name FROM pg_settings
+      WHERE pending_restart AND (pg_is_in_recovery() OR name !~ '%s') ORDER BY name;
       """
           .formatted(RECOVERY_SETTINGS);
 
   private static final String PREPARED = LocalSql.prepared("server_state", QUESTION);
 
   public ServerState {
-    waitForRestart = List.copyOf(waitForRestart);
     listenAddresses = List.copyOf(listenAddresses);
   }
 
@@ -76,6 +78,13 @@ public record ServerState(
   /** The same, but the reply distinguishes a refusal from silence. */
   public static Reply<ServerState> replyInNewSession(Server server) throws InterruptedException {
     return server.sql().ask(QUESTION).map(rows -> of(rows.get(0)));
+  }
+
+  /** The changed settings that need a restart; none if the server does not answer. */
+  public static List<String> pendingRestart(Server server) throws InterruptedException {
+    return server.sql().ask(PENDING_RESTART).answer().orElse(List.of()).stream()
+        .map(List::getFirst)
+        .toList();
   }
 
   /** Whether the server answers, and is not in recovery. */
@@ -101,14 +110,9 @@ public record ServerState(
         Optional.of(row.get(2)).filter(text -> !text.isEmpty()).map(Lsn::parse),
         row.get(3).equals("t"),
         port == null ? Optional.empty() : Optional.of(new Sender(row.get(4), port)),
-        row.get(10).equals("t"),
+        row.get(9).equals("t"),
         Long.parseLong(row.get(6)),
         Long.parseLong(row.get(7)),
-        names(row.get(8)),
-        names(row.get(9)));
-  }
-
-  private static List<String> names(String list) {
-    return Splitter.on(',').trimResults().omitEmptyStrings().splitToList(list);
+        Splitter.on(',').trimResults().omitEmptyStrings().splitToList(row.get(8)));
   }
 }

@@ -140,15 +140,15 @@ public final class StartSteps {
       control.reload();
       awaitLoaded(step);
     }
-    Optional<ServerState> loaded = ask().filter(this::needsRestart);
-    if (loaded.isEmpty()) {
+    List<String> pending = ServerState.pendingRestart(server);
+    if (pending.isEmpty() && !hasNewerRecoveryConf(state)) {
       return;
     }
-    if (!loaded.get().inRecovery()) {
+    if (!state.inRecovery()) {
       step.note(
           "changed settings wait for a restart of the server, which is left to you, because it runs"
               + " as a primary: "
-              + String.join(", ", loaded.get().waitForRestart()));
+              + String.join(", ", pending));
       return;
     }
     new StopSteps(server).stopAndProve(step);
@@ -156,10 +156,9 @@ public final class StartSteps {
   }
 
   /** Up to version 11 the server reads recovery.conf only when it starts. */
-  private boolean needsRestart(ServerState state) {
+  private boolean hasNewerRecoveryConf(ServerState state) {
     Path recoveryConf = server.data().path().resolve("recovery.conf");
-    return !state.waitForRestart().isEmpty()
-        || (role == Role.REPLICA && modifiedMillis(recoveryConf) > state.startedMillis());
+    return role == Role.REPLICA && modifiedMillis(recoveryConf) > state.startedMillis();
   }
 
   /** Waits until the server answers. Fails at once if the server ends. */
