@@ -80,11 +80,14 @@ public record ServerState(
     return server.sql().ask(QUESTION).map(rows -> of(rows.get(0)));
   }
 
-  /** The changed settings that need a restart; none if the server does not answer. */
-  public static List<String> pendingRestart(Server server) throws InterruptedException {
-    return server.sql().ask(PENDING_RESTART).answer().orElse(List.of()).stream()
-        .map(List::getFirst)
-        .toList();
+  /** The changed settings that need a restart; empty if the server does not answer or refuses. */
+  public static Optional<List<String>> findPendingRestart(Server server)
+      throws InterruptedException {
+    return server
+        .sql()
+        .ask(PENDING_RESTART)
+        .answer()
+        .map(rows -> rows.stream().map(List::getFirst).toList());
   }
 
   /** Whether the server answers, and is not in recovery. */

@@ -48,7 +48,7 @@ public final class StartSteps {
     return state.isPresent()
         && state.get().inRecovery() == (role == Role.REPLICA)
         && hasLoaded(state.get())
-        && !needsRestart(state.get());
+        && pendingRestart().filter(pending -> !needsRestart(state.get(), pending)).isPresent();
   }
 
   private void start(StepContext step) throws InterruptedException {
@@ -140,15 +140,15 @@ public final class StartSteps {
       control.reload();
       awaitLoaded(step);
     }
-    List<String> pending = ServerState.pendingRestart(server);
-    if (pending.isEmpty() && !hasNewerRecoveryConf(state)) {
+    Optional<List<String>> pending = pendingRestart().filter(names -> needsRestart(state, names));
+    if (pending.isEmpty()) {
       return;
     }
     if (!state.inRecovery()) {
       step.note(
           "changed settings wait for a restart of the server, which is left to you, because it runs"
               + " as a primary: "
-              + String.join(", ", pending));
+              + String.join(", ", pending.get()));
       return;
     }
     new StopSteps(server).stopAndProve(step);
@@ -156,9 +156,10 @@ public final class StartSteps {
   }
 
   /** Up to version 11 the server reads recovery.conf only when it starts. */
-  private boolean hasNewerRecoveryConf(ServerState state) {
+  private boolean needsRestart(ServerState state, List<String> pending) {
     Path recoveryConf = server.data().path().resolve("recovery.conf");
-    return role == Role.REPLICA && modifiedMillis(recoveryConf) > state.startedMillis();
+    return !pending.isEmpty()
+        || (role == Role.REPLICA && modifiedMillis(recoveryConf) > state.startedMillis());
   }
 
   /** Waits until the server answers. Fails at once if the server ends. */
@@ -200,6 +201,10 @@ public final class StartSteps {
 
   private Optional<ServerState> ask() {
     return Interruptible.ask(() -> ServerState.ask(server));
+  }
+
+  private Optional<List<String>> pendingRestart() {
+    return Interruptible.ask(() -> ServerState.findPendingRestart(server));
   }
 
   private boolean hasLoaded(ServerState state) {

@@ -156,7 +156,7 @@ class FollowPrimaryIT {
         cluster.run(cluster.engine(second).promote(TestCluster.promoted(second, List.of()))));
     cluster.awaitSql(second, "SELECT count(*) > 0 FROM pg_settings WHERE pending_restart;", "t");
 
-    assertThat(ServerState.pendingRestart(cluster.server(second))).isEmpty();
+    assertThat(ServerState.findPendingRestart(cluster.server(second))).contains(List.of());
   }
 
   @Test
