@@ -12,7 +12,6 @@ import io.ec2cluster.etcd.internal.node.NodeLifecycle;
 import io.ec2cluster.etcd.internal.node.RunningRules;
 import io.ec2cluster.etcd.internal.node.StartRules;
 import io.ec2cluster.etcd.internal.records.Published;
-import io.ec2cluster.internal.commands.history.AgentActions;
 import io.ec2cluster.internal.os.fake.FakeTime;
 import java.net.URI;
 import java.time.Duration;
@@ -40,6 +39,9 @@ public final class SimWorld {
   public final List<SimNode> nodes = new ArrayList<>();
   final Map<EtcdId, SimCluster> clusters = new LinkedHashMap<>();
   final List<String> log = new ArrayList<>();
+
+  /** The operations that the nodes have added to the history. */
+  public final List<String> history = new ArrayList<>();
 
   /** etcd 3.5.30's rule for adding, instead of the one before. */
   final boolean lenient;
@@ -110,7 +112,7 @@ public final class SimWorld {
         url -> new SimApi(this, node, url),
         time,
         () -> "token-" + ++tokens,
-        AgentActions.UNLISTED,
+        (operation, _, _) -> history.add(operation),
         published -> published(node, published),
         message -> trace(node, message));
   }

@@ -212,11 +212,25 @@ class GracefulLeaveTest {
 
     world.round(node);
     assertThat(node.terminated).isFalse();
+    assertThat(world.history).doesNotContain("leave");
     world.nodes.get(1).off = false;
     world.round(node);
 
     assertThat(node.terminated).isTrue();
     assertThat(cluster(world).members).hasSize(1);
+    assertThat(world.history).containsOnlyOnce("leave");
+  }
+
+  @Test
+  void clusterWithoutARecordIsListedAsAdoptedOnce() throws InterruptedException {
+    SimWorld world = formed(3);
+    world.record = Optional.empty();
+
+    for (SimNode node : world.nodes) {
+      world.round(node);
+    }
+
+    assertThat(world.history).containsOnlyOnce("adopt cluster");
   }
 
   @Test
