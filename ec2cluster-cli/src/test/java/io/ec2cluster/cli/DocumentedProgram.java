@@ -83,6 +83,17 @@ public final class DocumentedProgram {
         .toList();
   }
 
+  /** The commands below an engine's name that stand at the top too, without that name. */
+  public List<String> sharedCommands(EngineModule engine) {
+    String prefix = CommandTree.PROGRAM + " " + engine.id() + " ";
+    Set<String> own =
+        commands(engine).stream().map(DocumentedCommand::words).collect(Collectors.toSet());
+    return core.operations(engine.id()).stream()
+        .map(Operation::id)
+        .filter(id -> !own.contains(prefix + id))
+        .toList();
+  }
+
   /** Every command that can be typed, and each with every name of its options, one a line. */
   public SortedSet<String> offeredCommands() {
     SortedSet<String> lines = new TreeSet<>();

@@ -1,6 +1,5 @@
 package io.ec2cluster.documents;
 
-import io.ec2cluster.Outcome;
 import io.ec2cluster.cli.DocumentedCommand;
 import io.ec2cluster.cli.DocumentedOption;
 import io.ec2cluster.cli.DocumentedProgram;
@@ -13,10 +12,10 @@ import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.os.text.Fraction;
 import io.ec2cluster.internal.settings.DocumentedSetting;
 import io.ec2cluster.spi.EngineModule;
+import io.ec2cluster.spi.RoleEngine;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,14 +41,13 @@ final class Reference {
 
   private String written() {
     line("<!-- Written from the code by ReferenceTest, which fails where the two differ. -->");
-    heading(1, "Reference");
+    heading(1, "Commands and settings");
     line(
         "This page lists every command, option and setting. [Configuration](configuration.md) has examples.");
     contents();
     heading(2, "Options of every command");
     line("Before or after the command's name.");
     options(program.options());
-    exitCodes();
     heading(2, "Commands");
     line(
         "A command acts on the configured engine. To choose another, put its name first: `ec2cluster redis status`.");
@@ -68,30 +66,34 @@ final class Reference {
             .map(engine -> "[" + engine.id() + "](#engine-" + engine.id() + ")")
             .collect(Collectors.joining(" · "));
     line(
-        "[Options](#options-of-every-command) · [Exit codes](#exit-codes) · [Commands](#commands) · [Settings](#settings) · "
+        "[Options](#options-of-every-command) · [Exit codes](configuration.md#exit-codes) · [Commands](#commands) · [Settings](#settings) · "
             + engines);
-  }
-
-  private void exitCodes() {
-    heading(2, "Exit codes");
-    line(
-        "[Configuration](configuration.md#exit-codes) says what to do about each. Queries also answer with 10 to 19, SIGTERM ends a");
-    line("command with 143, and `lease check --start` ends with 255 if it cannot read the record.");
-    table(
-        List.of("code", "`outcome`"),
-        Stream.of(Outcome.values())
-            .map(outcome -> List.of(Integer.toString(outcome.exitCode()), code(word(outcome)))));
   }
 
   private void engine(EngineModule engine) {
     heading(2, "Engine " + engine.id());
     line(sentence(CommandSpecs.sentence(engine.id(), engine.summary())));
+    if (!(engine instanceof RoleEngine)) {
+      sharedCommands(engine);
+    }
     program.commands(engine).forEach(this::command);
     List<DocumentedSetting> settings = DocumentedSetting.of(engine.settings(), engine.id());
     if (!settings.isEmpty()) {
       heading(3, "Settings of " + engine.id());
       settings(settings);
     }
+  }
+
+  /** Such an engine has only some of the commands at the top. */
+  private void sharedCommands(EngineModule engine) {
+    line("");
+    line(
+        "Of the [commands above](#commands), it has these, as in `ec2cluster %s history`: %s."
+            .formatted(
+                engine.id(),
+                program.sharedCommands(engine).stream()
+                    .map(Reference::code)
+                    .collect(Collectors.joining(", "))));
   }
 
   private void command(DocumentedCommand command) {
@@ -174,10 +176,6 @@ final class Reference {
 
   private static String code(String message) {
     return "`" + message + "`";
-  }
-
-  private static String word(Outcome outcome) {
-    return outcome.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   private static String sentence(String message) {

@@ -136,7 +136,7 @@ public record ClusterSettings(
     } else if (coordination.provider().equals(Optional.of(CoordinationProvider.ROUTE53))) {
       throw new InvalidSettingException(
           "cluster-config",
-          "found it where coordination.provider is route53, expected dynamodb there: 'config apply' reaches the agents through the table");
+          "found it where coordination.provider is route53, expected dynamodb there: 'config apply' reaches the agents through DynamoDB");
     } else if (backup.to().filter(to -> (store.get() + "/").startsWith(to + "/")).isPresent()) {
       throw new InvalidSettingException(
           "cluster-config",
@@ -337,7 +337,8 @@ public record ClusterSettings(
       @Setting(
               "dynamodb (default where cloud is aws), route53 (no leases) or local (default where cloud is local)")
           Optional<CoordinationProvider> provider,
-      @Setting(value = "with dynamodb: the table", defaultValue = "ec2cluster") String table,
+      @Setting(value = "with dynamodb: the name of the DynamoDB table", defaultValue = "ec2cluster")
+          String table,
       @Setting(
               "with route53: the name that the records are below; default: _ec2cluster below dns.zone")
           Optional<String> name) {

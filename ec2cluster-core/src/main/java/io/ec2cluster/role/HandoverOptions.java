@@ -10,12 +10,12 @@ public record HandoverOptions(
         Optional<String> to,
     @Setting(
             value =
-                "how long to wait for a replica to catch up, to get ready, and to take the offer",
+                "how long to wait for a replica to catch up, to get ready, and to take the role",
             defaultValue = "1m")
         Duration deadline,
     @Setting(
             value =
-                "the replica waits for the offer already, with promote --await-offer: it is not called",
+                "the replica waits for the handover already, with promote --await-offer: it is not called",
             defaultValue = "false")
         boolean candidateWaits,
     @Setting(

@@ -8,7 +8,7 @@ public record LeaseMoveOptions(
     @Setting("where the role record and the pool are kept from now on") Store to,
     @Setting(
             value =
-                "to the zone although the table is lost; you vouch that no node reaches it, and that only the owner in the zone's record may run as primary",
+                "to Route 53 although DynamoDB is down or its table is lost; you vouch that no node reaches it, and that only the owner named in Route 53 may run as primary",
             defaultValue = "false")
         boolean force) {
   /** Where a cluster's role can be kept. */
@@ -24,7 +24,7 @@ public record LeaseMoveOptions(
     if (force && to == Store.TABLE) {
       throw new InvalidSettingException(
           "force",
-          "found it with --to table, expected it only with --to zone, when the table is lost. Leave it out");
+          "found it with --to table, expected it only with --to zone, when DynamoDB is down or its table is lost. Leave it out");
     }
   }
 }

@@ -83,7 +83,8 @@ class ShownCommandsIT {
   private static final String BACKUPS = "docs/operate/backups.md";
   private static final String MAINTENANCE = "docs/operate/maintenance.md";
   private static final String TROUBLESHOOTING = "docs/on-call/troubleshooting.md";
-  private static final String STORAGE = "docs/on-call/aws-outages.md";
+  private static final String FAILOVER = "docs/operate/failover.md";
+  private static final String OUTAGES = "docs/on-call/aws-outages.md";
   private static final String CONFIG = "docs/operate/cluster-config.md";
   private static final String REDIS = "docs/engines/redis.md";
   private static final String ETCD = "docs/engines/etcd.md";
@@ -289,7 +290,7 @@ class ShownCommandsIT {
         assertThat(two.type(BACKUPS, "ec2cluster backup list").output())
             .contains("can be restored from");
         nodes.awaitSuccess(first, "failover");
-        String failover = one.type("docs/operate/failover.md", "ec2cluster failover").output();
+        String failover = one.type(FAILOVER, "ec2cluster failover").output();
         assertThat(failover).contains(second.id() + " would take over");
         assertPrinted("start/getting-started.md", "TAKES OVER", failover);
         assertPrinted("operate/nodes.md", "POSITION", status(nodes, first));
@@ -331,9 +332,9 @@ class ShownCommandsIT {
       }
       nodes.awaitSuccess(first, "failover");
       one.type(STARTING, "sudo ec2cluster failover");
-      one.type("docs/operate/failover.md", "ec2cluster failover pause --for 2h");
+      one.type(FAILOVER, "ec2cluster failover pause --for 2h");
       assertThat(nodes.run(first, "failover").toString()).contains("failover is paused until");
-      one.type("docs/operate/failover.md", "ec2cluster failover resume");
+      one.type(FAILOVER, "ec2cluster failover resume");
       nodes.awaitSuccess(first, "failover");
 
       one.type(CONFIG, "ec2cluster reload");
@@ -387,19 +388,19 @@ class ShownCommandsIT {
       ToolRun replica = nodes.start(second, "agent");
       nodes.awaitSuccess(first, "failover");
 
-      two.type(STORAGE, "ec2cluster lease move --to zone");
-      two.type(STORAGE, "ec2cluster lease move --to table --dry-run");
+      two.type(FAILOVER, "ec2cluster lease move --to zone");
+      two.type(FAILOVER, "ec2cluster lease move --to table --dry-run");
       assertThat(nodes.zone()).contains("v=1");
-      two.type(STORAGE, "ec2cluster lease move --to table");
+      two.type(FAILOVER, "ec2cluster lease move --to table");
 
       replica.process().destroyForcibly();
       nodes.die(first, primary);
       MoreFiles.deleteRecursively(nodes.folder().resolve("cloud/records"));
-      two.type(STORAGE, "ec2cluster lease move --to zone --force --dry-run");
+      two.type(OUTAGES, "ec2cluster lease move --to zone --force --dry-run");
       assertThat(nodes.zone()).contains("v=2");
-      two.type(STORAGE, "ec2cluster lease move --to zone --force");
-      two.type(STORAGE, "ec2cluster promote --accept-data-loss");
-      two.type(STORAGE, "ec2cluster lease move --to zone --force");
+      two.type(OUTAGES, "ec2cluster lease move --to zone --force");
+      two.type(OUTAGES, "ec2cluster promote --accept-data-loss");
+      two.type(OUTAGES, "ec2cluster lease move --to zone --force");
       assertThat(nodes.zone()).contains("v=1", "owner=" + second.id());
     }
   }
@@ -476,12 +477,12 @@ class ShownCommandsIT {
   @Test
   void tableOfCoordinationIsMadeOnce() throws IOException {
     assertThat(beforeMoto("etcd").type(ETCD, "ec2cluster etcd coordination create").errors())
-        .contains("done: make the table");
+        .contains("done: create the DynamoDB table");
     assertThat(beforeMoto("elb").type(ELB, "ec2cluster elb coordination create").errors())
-        .contains("already so: make the table");
-    for (String page : List.of(STARTING, STORAGE, "docs/operate/aws.md")) {
+        .contains("already so: create the DynamoDB table");
+    for (String page : List.of(STARTING, OUTAGES, "docs/operate/aws.md")) {
       assertThat(beforeMoto("elb").type(page, "ec2cluster coordination create").errors())
-          .contains("already so: make the table");
+          .contains("already so: create the DynamoDB table");
     }
   }
 

@@ -158,7 +158,7 @@ class PostgresReloadIT extends MaintenanceScenario {
 
   /** The blocks of the manual, with this cluster's network and folder. */
   private List<String> recipes() throws IOException {
-    String text = Document.read("operate/maintenance.md").text();
+    String text = Document.read("operate/security.md").text();
     return Pattern.compile("(?s)   ```yaml\n   postgres:\n(.*?)   ```")
         .matcher(text)
         .results()

@@ -122,7 +122,7 @@ class LeaseMoveIT {
       Node first = configured(nodes, 11, aws.runInstances(1).get(0));
 
       assertThat(nodes.run(first, "init").expect(0).output())
-          .contains("stays in the zone", "coordination create");
+          .contains("stays in Route 53", "coordination create");
 
       assertThat(aws.zone().contents().toString()).contains("\"v=1\"", "state=published");
     }

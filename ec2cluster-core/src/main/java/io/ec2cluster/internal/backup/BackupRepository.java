@@ -47,7 +47,7 @@ public record BackupRepository(OperationContext context, Backups backups, String
   public static BackupRepository of(RoleEngine engine, OperationContext context) {
     if (context.settings().backup().to().isEmpty()) {
       throw new UsageException(
-          "backup.to: found nothing, expected where the backups are kept, such as backup: {to: s3://BUCKET/PREFIX}");
+          "backups are off, because backup.to is not set. Turn them on with backup: {to: s3://BUCKET/PREFIX}");
     }
     return find(context)
         .orElseThrow(() ->

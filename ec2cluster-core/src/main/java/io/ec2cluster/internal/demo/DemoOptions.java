@@ -37,11 +37,11 @@ public record DemoOptions(
     if (killPrimary.isPresent() && (starts || stop.isPresent())) {
       throw new InvalidSettingException(
           "kill-primary",
-          "found beside another option, expected it alone: it acts on an earlier 'demo --keep'");
+          "takes no other option, because it acts on the cluster of an earlier 'demo --keep'");
     }
     if (stop.isPresent() && starts) {
       throw new InvalidSettingException(
-          "stop", "found beside another option, expected it alone: it ends an earlier demo");
+          "stop", "takes no other option, because it ends an earlier demo");
     }
   }
 }

@@ -25,7 +25,7 @@ final class BestEffortZoneCall {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedOperationException(
-          "interrupted while waiting for the zone", interrupted);
+          "interrupted while waiting for Route 53", interrupted);
     }
   }
 }

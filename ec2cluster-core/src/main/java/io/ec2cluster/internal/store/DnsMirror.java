@@ -107,7 +107,7 @@ final class DnsMirror {
       }
       if (shown.revision() > names.revision()) {
         throw new EnvironmentException(
-            "the zone has revision %d of the names, the table only %d. If the table was restored from a copy, delete its record %s and run 'ec2cluster lease move --to zone --force'"
+            "Route 53 has revision %d of the names, DynamoDB only %d. If its table was restored from a copy, delete its record %s and run 'ec2cluster lease move --to zone --force'"
                 .formatted(shown.revision(), names.revision(), stores.items().key()));
       }
     }

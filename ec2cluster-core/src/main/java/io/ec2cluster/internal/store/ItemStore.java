@@ -166,7 +166,7 @@ public final class ItemStore {
       cache.sawTableFail();
       throw new LostTableException(
           false,
-          "the item %s in the %s has epoch %d, expected %d or later: the table was restored from a copy. If the primary's agent does not repair that within seconds, run 'ec2cluster lease move --to zone --force'"
+          "the item %s in the %s has epoch %d, expected %d or later: the DynamoDB table was restored from a copy. If the primary's agent does not repair that within seconds, run 'ec2cluster lease move --to zone --force'"
               .formatted(key, table.id(), outdated.get().epoch(), known.epoch()));
     }
     cache.sawItem(found);
@@ -253,7 +253,7 @@ public final class ItemStore {
   EnvironmentException lost() {
     return new LostTableException(
         true,
-        "this cluster's role record was moved to the item %s in the %s, and is not there. Check the region and coordination.table; if the table is lost, run 'ec2cluster lease move --to zone --force'"
+        "this cluster's role record was moved to the item %s in the %s, and is not there. Check the region and coordination.table; if the DynamoDB table is lost, run 'ec2cluster lease move --to zone --force'"
             .formatted(key, table.id()));
   }
 

@@ -261,7 +261,7 @@ public final class RoleStorage {
   public Optional<String> finishCommand() {
     return copy.finish(stores)
         .map(
-            "the DNS names are behind the table, until an agent or the next command copies them: %s"
+            "the DNS names are behind DynamoDB, until an agent or the next command copies them: %s"
                 ::formatted);
   }
 }

@@ -145,7 +145,7 @@ final class RoleStoreLocator {
             : otherPrimary.get().map(id -> id + " serves writers");
     if (sign.isPresent()) {
       throw new EnvironmentException(
-          "the role record is in the table, but %s, as after 'lease move --force' or in a restored table: this node does not start as the primary. An agent settles a forced move, and so does 'ec2cluster lease move --to zone'; then run this again"
+          "the role record is in DynamoDB, but %s, as after 'lease move --force' or in a restored table: this node does not start as the primary. An agent settles a forced move, and so does 'ec2cluster lease move --to zone'; then run this again"
               .formatted(sign.get()));
     }
   }
@@ -161,7 +161,7 @@ final class RoleStoreLocator {
     if (!shown.isMirrorOf(table.names())) {
       return Optional.of(stores.names().record() + " is no mirror of it");
     }
-    return Optional.of("its mirror is newer")
+    return Optional.of("its copy in Route 53 is newer")
         .filter(any -> shown.revision() > table.names().revision())
         .filter(any -> !shown.isSameTenure(new RecordFields(table.names().record())));
   }

@@ -85,7 +85,7 @@ public final class RoleStoreMove {
 
   /** Ends the move that is under way, if there is one. Returns whether the item decides then. */
   public boolean finish() {
-    String obstacle = "the zone does not show what was written";
+    String obstacle = "Route 53 does not show what was written";
     for (int i = 0; i < ROUNDS; i++) {
       Optional<StoredNames> names = stores.items().names();
       if (names.isEmpty() || names.get().isActive()) {
@@ -140,7 +140,7 @@ public final class RoleStoreMove {
   void giveUp(StoredNames names, RecordFields record) {
     if (!record.isPlain()) {
       throw new ChangeConflictException(
-          "found %s in the zone; expected a plain role record or the mirror of move %s. If the table was restored from a copy, delete its record %s and run 'ec2cluster lease move --to zone --force'"
+          "found %s in Route 53; expected a plain role record or the copy of move %s. If the DynamoDB table was restored from a copy, delete its record %s and run 'ec2cluster lease move --to zone --force'"
               .formatted(record.set(), names.move(), stores.items().key()));
     }
     stores
@@ -198,7 +198,7 @@ public final class RoleStoreMove {
     } catch (ChangeConflictException changed) {
       if (stores.record().filter(RecordFields::isPlain).isEmpty()) {
         throw new RefusedException(
-            "the mirror has just changed, so some node still reaches the table: run this there, without --force");
+            "the copy in Route 53 has just changed, so some node still reaches DynamoDB: run this there, without --force");
       }
     }
   }

@@ -102,7 +102,7 @@ record ZoneAndTable(
     try {
       return followingMirror().within(ONE_TRY).items().names().isPresent()
           ? Optional.empty()
-          : Optional.of("the role record is not in the table");
+          : Optional.of("the role record is not in DynamoDB");
     } catch (EnvironmentException unreadable) {
       return Optional.of(String.valueOf(unreadable.getMessage()));
     }

@@ -15,6 +15,6 @@ class DemoOptionsTest {
     assertThatThrownBy(
             () -> new DemoOptions(true, stop, false, Optional.empty(), false, Optional.empty()))
         .isInstanceOf(InvalidSettingException.class)
-        .hasMessageContaining("found beside another option");
+        .hasMessageContaining("takes no other option");
   }
 }

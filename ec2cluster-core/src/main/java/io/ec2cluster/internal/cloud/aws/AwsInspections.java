@@ -86,7 +86,7 @@ public final class AwsInspections {
     remote.ifPresent(ssm -> all.addAll(ofRemote(ssm)));
     all.add(
         Inspection.ofWrites(
-            "route53:ChangeResourceRecordSets; dynamodb:PutItem where the table is used, unless"
+            "route53:ChangeResourceRecordSets; dynamodb:PutItem where DynamoDB is used, unless"
                 + " checked below; dynamodb:DeleteItem for load balancers"
                 + (remote.isPresent() ? ", ssm:SendCommand and CancelCommand" : "")));
     return all;

@@ -138,7 +138,7 @@ final class ConfigRolloutLock {
     ConfigVersion own = version.orElseThrow();
     if (!change(pointer -> pointer.withCurrent(own)).current().equals(version)) {
       throw new RefusedException(
-          "another command has taken the store over: see 'ec2cluster config history', then run this again");
+          "another command is changing the stored configuration now: see 'ec2cluster config history', then run this again");
     }
   }
 

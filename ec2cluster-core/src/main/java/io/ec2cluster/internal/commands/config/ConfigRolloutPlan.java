@@ -346,7 +346,7 @@ final class ConfigRolloutPlan {
       now = reservation.release();
     } catch (RuntimeException unanswered) {
       step.note(
-          "once the store answers, the members take its current version by themselves; 'ec2cluster config history' shows which that is");
+          "once the stored configuration can be read, the members take its current version by themselves; 'ec2cluster config history' shows which that is");
       throw unanswered;
     }
     long number = now.current().map(ConfigVersion::number).orElse(0L);

@@ -44,7 +44,8 @@ public final class MoveToStorePlan {
   public record Options(
       @Setting("the store: s3://BUCKET/PREFIX, or a folder that all nodes share") String to,
       @Setting(
-              value = "if the store has other values than this file, take those of the store",
+              value =
+                  "if the stored configuration has other values than this file, take the stored ones",
               defaultValue = "false")
           boolean force,
       @Setting(
@@ -114,7 +115,7 @@ public final class MoveToStorePlan {
         context
             .progress()
             .note(
-                "the store cannot hold these, so a new node still needs them in its own file: "
+                "these cannot be stored, so a new node still needs them in its own file: "
                     + String.join(", ", left));
       }
       plan.step(storing()).step(rewriting());
@@ -147,7 +148,7 @@ public final class MoveToStorePlan {
         stored.map(version -> config.changes(sharedText, version.text())).orElse(List.of());
     if (!changes.isEmpty() && !options.force()) {
       throw new RefusedException(
-          "version %d in the store differs from %s (-) by: %s. Make them agree, or give --force to take the store's values"
+          "the stored version %d differs from %s (-) by: %s. Make them agree, or give --force to take the stored values"
               .formatted(
                   stored.orElseThrow().number(),
                   file,

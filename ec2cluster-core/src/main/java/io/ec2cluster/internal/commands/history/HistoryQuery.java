@@ -38,7 +38,7 @@ public final class HistoryQuery {
   private static Query.Answer answer(OperationContext context, EngineModule engine) {
     if (!History.isKept(context, engine)) {
       throw new UsageException(
-          "no history is kept, because the configuration uses no DynamoDB table: set 'coordination: {provider: dynamodb}' on every node, run 'ec2cluster coordination create', and let the nodes read and write the table");
+          "no history is kept, because the configuration uses no DynamoDB table: set 'coordination: {provider: dynamodb}' on every node, run 'ec2cluster coordination create', and let the nodes read and write it");
     }
     Optional<String> cluster = History.findCluster(context, engine);
     List<HistoryEntry> entries = History.of(context, engine, cluster).list();

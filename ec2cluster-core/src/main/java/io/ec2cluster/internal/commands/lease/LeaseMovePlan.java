@@ -48,7 +48,7 @@ public final class LeaseMovePlan {
   public static Change<LeaseMoveOptions> operation(RoleEngine engine) {
     return new Change<>(
             "lease move",
-            "Move the role record and the pool to the table, or back to the zone",
+            "Move the role record to DynamoDB, or back to Route 53",
             LeaseMoveOptions.class,
             (context, options) ->
                 new LeaseMovePlan(
@@ -75,7 +75,7 @@ public final class LeaseMovePlan {
   private Plan toTable() {
     if (!isAutomatic()) {
       throw new UsageException(
-          "the configuration has 'failover: %s'; a move to the table expects 'failover: automatic'. Set that here and on every member, and restart the agents"
+          "the configuration has 'failover: %s'; a move to DynamoDB expects 'failover: automatic'. Set that here and on every member, and restart the agents"
               .formatted(Ascii.toLowerCase(context.settings().failover().name())));
     }
     RoleView view = view();
@@ -87,7 +87,7 @@ public final class LeaseMovePlan {
       context
           .progress()
           .progress(
-              "other machines that run ec2cluster or its library for this cluster will need this release, and dynamodb:GetItem on the table, which must not be a global table. 'ec2cluster lease move --to zone' goes back");
+              "other machines that run ec2cluster or its library for this cluster will need this release, and dynamodb:GetItem on the DynamoDB table, which must not be a global table. 'ec2cluster lease move --to zone' goes back");
     }
     return Plan.builder()
         .step(
@@ -98,13 +98,13 @@ public final class LeaseMovePlan {
         .step(
             Step.named("let the table decide")
                 .description(
-                    "Replace the role record %s by its mirror, and take primary name and pool into the table"
+                    "Move the role record %s and the DNS names to DynamoDB, and leave a copy in Route 53"
                         .formatted(context.names().record()))
                 .doneIf(() -> begun && found.movingTo().isEmpty())
                 .action(step -> finish(true)))
         .step(
             Step.named("update the mirror")
-                .description("Copy the table's records to the zone")
+                .description("Copy the role record and the DNS names from DynamoDB to Route 53")
                 .doneIf(() -> begun && found.movingTo().isEmpty() && found.behindSince().isEmpty())
                 .action(step -> storage.mirror()))
         .build();
@@ -127,14 +127,14 @@ public final class LeaseMovePlan {
       requireSettled(view, Set.of(RolePhase.SERVING, RolePhase.RELEASED));
       if (found.forwardsTo().isPresent()) {
         throw new RefusedException(
-            "the clients of %s are forwarded to %s, which needs the table. Run 'ec2cluster lease reclaim' first, once no client uses this cluster's names"
+            "the clients of %s are forwarded to %s, which needs DynamoDB. Run 'ec2cluster lease reclaim' first, once no client uses this cluster's names"
                 .formatted(context.cluster(), found.forwardsTo().get()));
       }
     }
     return Plan.builder()
         .step(
             Step.named("announce the move")
-                .description("Update the mirror, and close the table's records to changes")
+                .description("Bring Route 53 up to date, and stop further changes in DynamoDB")
                 .doneIf(() -> begun)
                 .action(step -> {
                   if (move.finish()) {
@@ -144,7 +144,7 @@ public final class LeaseMovePlan {
         .step(
             Step.named("let the zone decide")
                 .description(
-                    "Replace the mirror %s by the role record, and leave only the heartbeat lease in the table"
+                    "Make %s in Route 53 the role record, and leave only the heartbeat in DynamoDB"
                         .formatted(context.names().record()))
                 .doneIf(() -> found.format() == 1)
                 .action(step -> finish(false)))
@@ -176,13 +176,13 @@ public final class LeaseMovePlan {
       }
       if (answer.flatMap(Topology::table).map(TableUse::readsRole).orElse(false)) {
         throw new RefusedException(
-            "the table is not lost: the agent of %s reads the role record there, although this machine cannot (%s). Run this on that node, without --force"
+            "the DynamoDB table is not lost: the agent of %s reads the role record there, although this machine cannot (%s). Run this on that node, without --force"
                 .formatted(member.instanceId(), rescue.why()));
       }
       if (!member.instanceId().equals(rescue.owner())
           && answer.map(Topology::servesWriters).orElse(false)) {
         throw new RefusedException(
-            "%1$s runs as the primary, but the mirror is behind and names %2$s. Stop agent and server on both, run this again, and then 'ec2cluster promote --force' on the node with the newest data"
+            "%1$s runs as the primary, but the copy in Route 53 is behind and names %2$s. Stop agent and server on both, run this again, and then 'ec2cluster promote --force' on the node with the newest data"
                 .formatted(member.instanceId(), rescue.owner()));
       }
     }
@@ -190,7 +190,7 @@ public final class LeaseMovePlan {
         .step(
             Step.named("let the zone decide")
                 .description(
-                    "Make the mirror %s the role record, by force (%s): you vouch that no node reaches the table, and that none but %s runs as primary"
+                    "Make the copy %s in Route 53 the role record, by force (%s): you vouch that no node reaches DynamoDB, and that none but %s runs as primary"
                         .formatted(context.names().record(), rescue.why(), rescue.owner()))
                 .action(step -> move.force(rescue)))
         .build();

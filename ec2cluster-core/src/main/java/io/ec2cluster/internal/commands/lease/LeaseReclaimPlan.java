@@ -38,7 +38,7 @@ public final class LeaseReclaimPlan {
                 .action(step -> storage.forward(Optional.empty())))
         .step(
             Step.named("update the mirror")
-                .description("Copy the table's records to the zone")
+                .description("Copy the role record and the DNS names from DynamoDB to Route 53")
                 .action(step -> storage.mirror()))
         .build();
   }

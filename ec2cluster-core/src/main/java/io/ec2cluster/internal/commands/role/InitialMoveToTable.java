@@ -65,17 +65,17 @@ public final class InitialMoveToTable {
               .view()
               .stored()
               .orElseThrow(
-                  () -> new EnvironmentException("the zone does not show the role record yet"));
+                  () -> new EnvironmentException("Route 53 does not show the role record yet"));
       move.beginFounding(record, firstLease().stored(storage.items().key()), context.random());
     } catch (EnvironmentException | UsageException unusable) {
       // The table may be created after the cluster.
       step.notDone(
-          "the role record stays in the zone until 'ec2cluster lease move --to table': "
+          "the role record stays in Route 53 until 'ec2cluster lease move --to table': "
               + unusable.getMessage());
       return;
     }
     if (!move.finish()) {
-      step.notDone("the role record has changed meanwhile, and stays in the zone");
+      step.notDone("the role record has changed meanwhile, and stays in Route 53");
     }
   }
 

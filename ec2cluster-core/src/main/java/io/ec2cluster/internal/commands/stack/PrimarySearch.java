@@ -28,7 +28,7 @@ final class PrimarySearch {
     try {
       status = (StatusReport) RemoteStatusQueries.status(context, engine, Optional.empty()).value();
     } catch (LostTableException lost) {
-      return lacking(context, "has lost its table");
+      return lacking(context, "has lost its DynamoDB table");
     }
     Optional<String> primary =
         status.findings().stream().anyMatch(finding -> finding.is(HealthCheck.NO_PRIMARY))

@@ -57,7 +57,7 @@ public final class OtherNode {
     shell.ifPresent(own -> own.requireAddress(member));
     if (shell.isEmpty() && !HOST.matcher(member.host()).matches()) {
       throw new RefusedException(
-          "found '%s' as the host of %s, expected a host name or an address; nothing was run. Check who writes the role record and the zone"
+          "found '%s' as the host of %s, expected a host name or an address; nothing was run. Check who writes the role record and the DNS names"
               .formatted(member.host(), member.instanceId()));
     }
     return new OtherNode(context.commands(), context.settings(), member, shell);

@@ -50,6 +50,10 @@ public final class StepTitles {
           .put("report what was lost", "record in the failover history whether commits were lost")
           .put("wait for the turn to copy", "wait until no other node copies the primary")
           .put("end the turn to copy", "let other nodes copy the primary")
+          .put("let the table decide", "move the role record to DynamoDB")
+          .put("let the zone decide", "move the role record to Route 53")
+          .put("update the mirror", "update the copy in Route 53")
+          .put("make the table", "create the DynamoDB table")
           .put("move the role to the table", "move the role record to the DynamoDB table")
           .put(
               "let the agents read their files",

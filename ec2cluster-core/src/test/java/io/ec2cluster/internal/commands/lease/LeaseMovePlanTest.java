@@ -133,7 +133,7 @@ class LeaseMovePlanTest {
 
     assertThatThrownBy(() -> move(Store.ZONE, false)).hasMessageContaining("--force");
     agent(2, false, Optional.of(new TableUse("any", true)));
-    assertRefused(Store.ZONE, true, "the table is not lost");
+    assertRefused(Store.ZONE, true, "the DynamoDB table is not lost");
     agent(2, true, Optional.empty());
     assertRefused(Store.ZONE, true, "i-2 runs as the primary");
     agents.remove("i-2");
