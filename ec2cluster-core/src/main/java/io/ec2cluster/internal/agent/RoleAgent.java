@@ -8,6 +8,7 @@ import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.agent.actions.ActionRunner;
 import io.ec2cluster.internal.agent.actions.ConfigCatchUp;
+import io.ec2cluster.internal.agent.actions.CurrentNode;
 import io.ec2cluster.internal.agent.actions.HandoverAcceptance;
 import io.ec2cluster.internal.agent.actions.MigrationSwitchRecovery;
 import io.ec2cluster.internal.agent.actions.MigrationSwitchWorker;
@@ -148,12 +149,14 @@ final class RoleAgent {
             .shared()
             .map(shared -> new ConfigCatchUp(engine, shared, samples, log, onNewSettings));
     this.work = new WorkRequestWorker(engine, samples, config, log);
+    CurrentNode current = new CurrentNode(engine);
     this.poolers =
         Optional.of(engine.node())
             .filter(node -> node.managedPooler().isPresent() || PoolerPause.isConfigured(node))
-            .map(any -> new PoolerReconciler(engine, samples, () -> answers.primary().yes(), log));
+            .map(any ->
+                new PoolerReconciler(engine, current, samples, () -> answers.primary().yes(), log));
     this.ownPooler =
-        engine.node().managedPooler().map(any -> new PoolerSupervisor(engine, samples));
+        engine.node().managedPooler().map(any -> new PoolerSupervisor(engine, current, samples));
     this.forwarding =
         failover
             .flatMap(any -> engine.node().forwarding())

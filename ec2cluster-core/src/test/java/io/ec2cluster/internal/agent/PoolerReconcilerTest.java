@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.agent.actions.CurrentNode;
 import io.ec2cluster.internal.agent.actions.PoolerReconciler;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import java.io.IOException;
@@ -22,7 +23,11 @@ class PoolerReconcilerTest {
     Files.createSymbolicLink(note, note.getFileName());
     PoolerReconciler poolers =
         new PoolerReconciler(
-            nodes.part(), nodes.samples(), () -> true, new AgentLog(new ProgressListener() {}));
+            nodes.part(),
+            new CurrentNode(nodes.part()),
+            nodes.samples(),
+            () -> true,
+            new AgentLog(new ProgressListener() {}));
 
     assertThatExceptionOfType(EnvironmentException.class)
         .isThrownBy(poolers::round)

@@ -1,20 +1,27 @@
 package io.ec2cluster.internal.agent.actions;
 
+import io.ec2cluster.Time;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.spi.EngineNode;
+import java.time.Duration;
 
 /** The engine on this node, which is made anew only when its settings change. Thread-safe. */
-final class CurrentNode {
-  /** The settings are compared at every so many rounds, because that reads files. */
-  private static final int EVERY = 3;
+public final class CurrentNode {
+  /** The pause between two comparisons of the settings, because that reads files. */
+  private static final Duration INTERVAL = Duration.ofSeconds(3);
 
   private final ManagedEngine engine;
-  private long rounds;
+  private final Time time;
+  private TimeLimit fresh;
+  private long changes;
   private Record settings;
   private volatile EngineNode node;
 
-  CurrentNode(ManagedEngine engine) {
+  public CurrentNode(ManagedEngine engine) {
     this.engine = engine;
+    this.time = engine.context().time();
+    this.fresh = TimeLimit.of(time, INTERVAL, "");
     this.settings = engine.context().settings(engine.module().settings());
     this.node = engine.node();
   }
@@ -23,17 +30,17 @@ final class CurrentNode {
     return node;
   }
 
-  /** Called once a round. Returns whether the settings are found changed. */
-  synchronized boolean refresh() {
-    if (rounds++ % EVERY != 0) {
-      return false;
+  /** Compares the settings if that is due. Returns how often they have changed so far. */
+  synchronized long refresh() {
+    if (fresh.isOver()) {
+      fresh = TimeLimit.of(time, INTERVAL, "");
+      Record now = engine.context().settings(engine.module().settings());
+      if (!now.equals(settings)) {
+        node = engine.node();
+        settings = now;
+        changes++;
+      }
     }
-    Record now = engine.context().settings(engine.module().settings());
-    if (now.equals(settings)) {
-      return false;
-    }
-    node = engine.node();
-    settings = now;
-    return true;
+    return changes;
   }
 }

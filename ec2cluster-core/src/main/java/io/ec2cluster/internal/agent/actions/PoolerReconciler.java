@@ -72,6 +72,10 @@ public final class PoolerReconciler {
   private volatile boolean configured;
   private long announced;
   private long next;
+  private long changes;
+
+  /** Whether the last round has found no pause, and the poolers' destination. */
+  private volatile boolean calm;
 
   /**
    * Where the poolers have to lead.
@@ -87,7 +91,11 @@ public final class PoolerReconciler {
    * @param servesWriters whether load balancers are told to send writers to this node
    */
   public PoolerReconciler(
-      ManagedEngine engine, Samples samples, BooleanSupplier servesWriters, AgentLog log) {
+      ManagedEngine engine,
+      CurrentNode node,
+      Samples samples,
+      BooleanSupplier servesWriters,
+      AgentLog log) {
     OperationContext context = engine.context();
     this.engine = engine;
     this.samples = samples;
@@ -97,7 +105,7 @@ public final class PoolerReconciler {
     this.announced = time.nanos();
     this.paused = PoolerPause.note(context);
     this.stopped = new StopNote(context);
-    this.node = new CurrentNode(engine);
+    this.node = node;
     this.storage = RoleStorage.of(context);
     this.forwarded = new ForwardedPrimary(engine.id(), changed::raise);
   }
@@ -108,7 +116,7 @@ public final class PoolerReconciler {
       return;
     }
     Optional<Destination> member = primary().or(this::successor);
-    if (member.isPresent() && isNew(member.get())) {
+    if (member.filter(this::isNew).isPresent() || (calm && paused.exists())) {
       changed.raise();
     }
   }
@@ -201,12 +209,16 @@ public final class PoolerReconciler {
   }
 
   public void awaitNextRound() throws InterruptedException {
-    changed.await(configured && successor().filter(this::isNew).isPresent() ? POLL : TICK);
+    Duration usual = calm ? RETRY : TICK;
+    changed.await(configured && successor().filter(this::isNew).isPresent() ? POLL : usual);
   }
 
   public void round() throws InterruptedException {
     boolean pausing = paused.find().isPresent();
-    if (node.refresh() || !configured) {
+    calm = !pausing;
+    long changesNow = node.refresh();
+    if (changesNow != changes || !configured) {
+      changes = changesNow;
       next = time.nanos();
       configured = PoolerPause.isConfigured(node.get());
     }
@@ -223,6 +235,7 @@ public final class PoolerReconciler {
                     && now.primary().instanceId().equals(samples.self())));
     if (primary.isEmpty()) {
       // A node whose promotion has failed may have pointed the poolers at itself.
+      calm = false;
       next = time.nanos();
     } else if (isNew(primary.get()) || time.nanos() - next > 0) {
       repoint(primary.get());

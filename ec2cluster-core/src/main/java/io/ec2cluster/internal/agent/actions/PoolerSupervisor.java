@@ -19,12 +19,13 @@ public final class PoolerSupervisor {
   private final Samples samples;
   private final Time time;
   private final CurrentNode node;
+  private long changes;
   private Optional<ManagedPooler> pooler = Optional.empty();
 
-  public PoolerSupervisor(ManagedEngine engine, Samples samples) {
+  public PoolerSupervisor(ManagedEngine engine, CurrentNode node, Samples samples) {
     this.samples = samples;
     this.time = engine.context().time();
-    this.node = new CurrentNode(engine);
+    this.node = node;
   }
 
   public void awaitNextRound() throws InterruptedException {
@@ -32,7 +33,9 @@ public final class PoolerSupervisor {
   }
 
   public void round() throws InterruptedException {
-    if (node.refresh() || pooler.isEmpty()) {
+    long now = node.refresh();
+    if (now != changes || pooler.isEmpty()) {
+      changes = now;
       end();
       pooler = node.get().managedPooler();
     }

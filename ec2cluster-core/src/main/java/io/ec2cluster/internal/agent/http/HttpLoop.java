@@ -40,7 +40,7 @@ final class HttpLoop implements AutoCloseable {
   private static final int BATCH = 32;
 
   /** The pause between checks for connections that take too long. */
-  private static final Duration TICK = Duration.ofMillis(500);
+  private static final Duration TICK = Duration.ofSeconds(1);
 
   /** The time limit for a request to arrive, and for an answer to be received. */
   private static final Duration SLOWEST = Duration.ofSeconds(3);

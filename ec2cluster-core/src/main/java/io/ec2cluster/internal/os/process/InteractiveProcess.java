@@ -27,6 +27,7 @@ final class InteractiveProcess {
   /** The line that follows each answer. */
   private static final String END = "ec2cluster-end-of-answer";
 
+  private static final Duration LOGOUT = Duration.ofSeconds(2);
   private static final int KILLED = 128 + 9;
 
   private final ProcessCommands commands;
@@ -141,7 +142,8 @@ final class InteractiveProcess {
     if (turn.tryLock()) {
       try {
         if (System.nanoTime() - used >= idle.toNanos()) {
-          end();
+          running.ifPresent(program -> endInput(program.process()));
+          running = Optional.empty();
         }
       } finally {
         turn.unlock();
@@ -153,6 +155,20 @@ final class InteractiveProcess {
   void close() {
     closed = true;
     endIfIdle(Duration.ZERO);
+  }
+
+  /** Lets the program log out, or its server would log a lost connection. */
+  private static void endInput(Process process) {
+    try {
+      process.getOutputStream().close();
+      var _ =
+          process
+              .onExit()
+              .orTimeout(LOGOUT.toMillis(), TimeUnit.MILLISECONDS)
+              .exceptionally(_ -> process.destroyForcibly());
+    } catch (IOException ended) {
+      process.destroyForcibly();
+    }
   }
 
   private void endWithChildren() {

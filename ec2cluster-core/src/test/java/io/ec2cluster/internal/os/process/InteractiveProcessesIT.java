@@ -8,6 +8,7 @@ import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.primary.failover.Eventually;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A shell stands for the client of a database. */
 @Timeout(60)
@@ -39,6 +41,17 @@ class InteractiveProcessesIT {
     programs.close();
 
     assertThat(shell.onExit()).succeedsWithin(Duration.ofSeconds(30));
+  }
+
+  @Test
+  void anIdleProgramMayLogOutButNotLinger(@TempDir Path folder) throws InterruptedException {
+    ProcessHandle shell = process();
+    var _ = ask("trap ': >%s/out; exec sleep 600' EXIT".formatted(folder));
+
+    programs.close();
+
+    assertThat(shell.onExit()).succeedsWithin(Duration.ofSeconds(30));
+    assertThat(folder.resolve("out")).exists();
   }
 
   @Test
