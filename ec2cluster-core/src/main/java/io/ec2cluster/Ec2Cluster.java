@@ -1,5 +1,6 @@
 package io.ec2cluster;
 
+import io.ec2cluster.internal.health.doctor.EngineMethodsInspection;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
@@ -217,11 +218,15 @@ public final class Ec2Cluster implements AutoCloseable {
    * @throws UsageException if there is no such engine
    */
   public Node node(String engine) {
-    if (!(catalog.get(engine) instanceof RoleEngine)) {
+    if (!(catalog.get(engine) instanceof RoleEngine role)) {
       throw new UsageException("engine '" + engine + "' has no primary, and so no such operations");
     }
     return new TypedNode(
-        (operation, options, dryRun) -> run(engine, operation, options, dryRun),
+        (operation, options, dryRun) ->
+            // No command has it: a node's init system stops the server.
+            operation.equals("stop")
+                ? run(engine, RoleOperations.stop(role), new NoSettings(), dryRun)
+                : run(engine, operation, options, dryRun),
         (operation, options) -> ask(engine, operation, options).value(),
         false);
   }
@@ -458,6 +463,7 @@ public final class Ec2Cluster implements AutoCloseable {
           if (module instanceof RoleEngine engine) {
             all.addAll(
                 new FailoverInspections(run.context(), engine, Machine.current()).inspections());
+            all.addAll(EngineMethodsInspection.of(run.context(), engine));
           }
           if (SharedConfig.isFor(module)) {
             all.addAll(configOperations(module).inspections(run.context()));
@@ -537,7 +543,7 @@ public final class Ec2Cluster implements AutoCloseable {
 
   /**
    * Ends agents, listeners and elections, and closes the back end unless the application supplied
-   * it.
+   * it. An engine's server goes on serving its clients, unless {@code node().stop()} has stopped it.
    */
   @Override
   public void close() {

@@ -1,5 +1,6 @@
 package io.ec2cluster.script;
 
+import io.ec2cluster.doctor.Finding;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
@@ -37,6 +38,11 @@ public final class ScriptEngine implements RoleEngine {
   /** The engine's id, which is also the name of its configuration section. */
   public static final String ID = "script";
 
+  private static final Finding WITHOUT_CRASHED =
+      Finding.warning(
+          "script.kill is set and script.crashed is not, so a crashed server is neither replaced nor restarted",
+          "set script.crashed");
+
   /** Used by ServiceLoader and by applications. */
   public ScriptEngine() {}
 
@@ -69,6 +75,8 @@ public final class ScriptEngine implements RoleEngine {
             .put("start", settings.start())
             .put("stop", settings.stop())
             .put("check", settings.check())
+            .put("kill", settings.kill())
+            .put("crashed", settings.crashed())
             .buildOrThrow();
     List<Inspection> inspections = new ArrayList<>();
     programs.forEach((setting, arguments) -> {
@@ -80,6 +88,9 @@ public final class ScriptEngine implements RoleEngine {
                 () -> RunnableProgram.look("script." + setting, arguments.get(0), machine)));
       }
     });
+    if (!settings.kill().isEmpty() && settings.crashed().isEmpty()) {
+      inspections.add(new Inspection("program crashed", "", () -> WITHOUT_CRASHED));
+    }
     return inspections;
   }
 

@@ -119,7 +119,7 @@ public interface EngineNode {
   /**
    * The state of this node's own engine. If the engine is proven stopped, the position is the final
    * one, read from its files: no acknowledged change lies beyond it. By default the position is
-   * unknown.
+   * unknown. Override it together with {@link #standingOf} and, for failover, {@link #followers}.
    */
   default Standing standing() {
     return Standing.untold("this engine does not report its position");
@@ -146,7 +146,10 @@ public interface EngineNode {
     return false;
   }
 
-  /** The replicas that follow this node's engine while it runs as the primary; empty by default. */
+  /**
+   * The replicas that follow this node's engine while it runs as the primary; empty by default. If
+   * the engine reports its {@link #standing}, only these may take over automatically.
+   */
   default List<Follower> followers() {
     return List.of();
   }

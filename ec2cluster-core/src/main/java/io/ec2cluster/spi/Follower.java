@@ -15,7 +15,8 @@ import java.util.OptionalLong;
  * @param lagBytes how many bytes it is behind in what it has applied, if known
  * @param slot the name of what the primary keeps for it, if anything, and how much data that
  *     retains
- * @param missingBytes how many bytes it has not received, which a takeover would lose; if known
+ * @param missingBytes how many bytes it has not received, which a takeover would lose; if known.
+ *     Without it, or under another name than its instance id, a replica never takes over
  */
 public record Follower(
     String instanceId,

@@ -14,12 +14,25 @@ import java.util.OptionalLong;
  * @param timeline the number of promotions that the data has been through (the Postgres timeline);
  *     always 0 if the engine does not count them, and negative if the data is not known to be
  *     complete up to any point
- * @param offset the position in bytes, or in whatever unit the engine counts changes
+ * @param offset the position in bytes, or the number of changes if it is {@link #counted}
  * @param text the engine's own notation, for people
+ * @param inBytes whether the offset is in bytes. Only then is a distance shown as a size, and
+ *     compared with {@code failover-lag}; otherwise {@link EngineNode#followers} alone gives sizes
  */
-public record Position(long timeline, long offset, String text) implements Comparable<Position> {
+public record Position(long timeline, long offset, String text, boolean inBytes)
+    implements Comparable<Position> {
   private static final Comparator<Position> ORDER =
       Comparator.comparingLong(Position::timeline).thenComparingLong(Position::offset);
+
+  /** A position whose offset is in bytes. For any other unit, use {@link #counted}. */
+  public Position(long timeline, long offset, String text) {
+    this(timeline, offset, text, true);
+  }
+
+  /** A position that counts changes, such as the transactions of MariaDB or MySQL. */
+  public static Position counted(long timeline, long changes, String text) {
+    return new Position(timeline, changes, text, false);
+  }
 
   @Override
   public int compareTo(Position other) {
@@ -32,7 +45,7 @@ public record Position(long timeline, long offset, String text) implements Compa
   }
 
   /**
-   * How far this position is behind the other; empty if they are on different timelines, where the
+   * How far this position is behind the other, in its own unit; empty if they are on different timelines, where the
    * distance is unknown.
    */
   public OptionalLong behind(Position other) {
@@ -41,12 +54,20 @@ public record Position(long timeline, long offset, String text) implements Compa
         : OptionalLong.empty();
   }
 
+  /** The same as {@link #behind}, but also empty if that is no number of bytes. */
+  public OptionalLong bytesBehind(Position other) {
+    OptionalLong distance = behind(other);
+    return (inBytes && other.inBytes) || distance.equals(OptionalLong.of(0))
+        ? distance
+        : OptionalLong.empty();
+  }
+
   /** The form that is stored in a role record: {@code <timeline>:<offset>}. */
   public String recorded() {
     return timeline + ":" + offset;
   }
 
-  /** Parses the form that {@link #recorded()} writes; empty if the text has another form. */
+  /** Parses the form that {@link #recorded()} writes, which lacks the unit; else empty. */
   public static Optional<Position> parse(String recorded) {
     List<String> parts = Splitter.on(':').splitToList(recorded);
     Long timeline = parts.size() == 2 ? Longs.tryParse(parts.get(0)) : null;

@@ -17,8 +17,8 @@ import java.util.Optional;
  * @param description for messages and {@code status}
  * @param problem what stops a running server from working, and how to fix it, as {@code status}
  *     shows it; empty if there is no problem
- * @param backlog how many bytes before its position a replica has yet to apply. A promotion waits
- *     for that
+ * @param backlog how much before its position a replica has yet to apply, in the position's unit. A
+ *     promotion waits for that
  */
 public record Standing(
     Answer answer,
@@ -111,7 +111,7 @@ public record Standing(
 
   /** How far it has applied its data, if it says so. */
   public Optional<Position> applied() {
-    return position.map(at -> new Position(at.timeline(), at.offset() - backlog, at.text()));
+    return position.map(at -> new Position(at.timeline(), at.offset() - backlog, at.text(), at.inBytes()));
   }
 
   /** Whether it answered and runs as the primary. */

@@ -3,6 +3,14 @@ package io.ec2cluster.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import org.junit.jupiter.api.AfterEach;
+import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Standing;
+import io.ec2cluster.spi.Action;
+import java.time.Duration;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.Optional;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Check;
@@ -98,6 +106,20 @@ class ContractsFindBadEnginesIT {
     assertThat(failure(KillsNothing.class, KILL)).contains("after killCommand() has exited with 0");
     assertThat(failure(AlwaysCrashed.class, KILL)).contains("hasCrashed() after stop()");
     assertThat(failure(NeverCrashed.class, KILL)).contains("hasCrashed() after killCommand()");
+  }
+
+  @Test
+  void aKillCommandThatOnlyFoolsTheProbe() {
+    assertThat(failure(GoesOnListening.class, KILL)).contains("the server still listens");
+  }
+
+  @Test
+  void anEngineWhoseStoppedServerHasNoPosition() {
+    assertThat(
+            failure(
+                ForgetsItsPosition.class,
+                "anEngineWithPositionsReportsThemWhileItRunsAndAfterItsStop"))
+        .contains("the final position");
   }
 
   private static String failure(Class<?> contract, String test) {
@@ -304,6 +326,80 @@ class ContractsFindBadEnginesIT {
     @Override
     Object answered(String method, Object answer) {
       return method.equals("killCommand") ? List.of("true") : answer;
+    }
+  }
+
+  /** Its server is a web server of the JDK, and its probe believes a file. */
+  static final class GoesOnListening extends Sound {
+    private final int port;
+    private Optional<Process> server = Optional.empty();
+
+    GoesOnListening(@TempDir Path folder) throws IOException {
+      super(folder);
+      try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        port = free.getLocalPort();
+      }
+    }
+
+    @Override
+    protected Duration longestKill() {
+      return Duration.ofSeconds(1);
+    }
+
+    @Override
+    Object answered(String method, Object answer) {
+      return method.equals("port") ? port : answer;
+    }
+
+    @Override
+    Step changed(Step step) {
+      return step.withAction(
+          Action.io(running -> {
+            step.action().run(running);
+            if (step.name().equals("run script.start")) {
+              listen();
+            } else if (step.name().equals("run script.stop")) {
+              end();
+            }
+          }));
+    }
+
+    private void listen() throws IOException {
+      String program = Path.of(System.getProperty("java.home"), "bin", "jwebserver").toString();
+      Process started =
+          new ProcessBuilder(program, "-b", "127.0.0.1", "-p", "" + port, "-d", "" + kept()).start();
+      server = Optional.of(started);
+      assertThat(started.inputReader().readLine()).startsWith("Serving");
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+      if (server.isPresent()) {
+        server.get().destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  static final class ForgetsItsPosition extends Sound {
+    ForgetsItsPosition(@TempDir Path folder) throws IOException {
+      super(folder);
+    }
+
+    @Override
+    Object answered(String method, Object answer) {
+      if (!method.equals("standing")) {
+        return answer;
+      }
+      return Files.notExists(kept().resolve("running"))
+          ? Standing.silent("stopped")
+          : new Standing(
+              Standing.Answer.YES,
+              Optional.of(Role.PRIMARY),
+              Optional.empty(),
+              Optional.of(Position.counted(0, 1, "")),
+              Optional.empty(),
+              Optional.empty(),
+              "");
     }
   }
 

@@ -3,6 +3,8 @@ package io.ec2cluster.testing.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.ec2cluster.internal.primary.candidates.MissingMethod;
+import io.ec2cluster.spi.Standing;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
@@ -45,7 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * told to, can be told twice, ends in the same state whichever step it died at or failed in,
  * reports its failures in messages, and stops for certain. One with a {@link
  * EngineNode#killCommand} offers failover, so it also has to report its role, die of that command,
- * and distinguish a crash from a stop. Extend it with a node on which the engine can really run.
+ * and distinguish a crash from a stop. A method that needs another has to have it. Extend it with a node on which the engine can really run.
  */
 public abstract class RoleEngineContract extends EngineModuleContract {
   private static final Duration LONGEST_KILL = Duration.ofSeconds(20);
@@ -114,15 +116,9 @@ public abstract class RoleEngineContract extends EngineModuleContract {
     stopTheEngine();
   }
 
-  /**
-   * Whether {@link EngineNode#hasCrashed} has to be true after a kill. By default it has to if the
-   * node overrides that method.
-   */
-  protected boolean tellsCrashes() {
-    return Stream.of(node().getClass().getMethods())
-        .anyMatch(method ->
-            method.getName().equals("hasCrashed")
-                && method.getDeclaringClass() != EngineNode.class);
+  /** How long the server may take to die of {@link EngineNode#killCommand}; 20 s by default. */
+  protected Duration longestKill() {
+    return LONGEST_KILL;
   }
 
   @AfterEach
@@ -219,14 +215,28 @@ public abstract class RoleEngineContract extends EngineModuleContract {
     // The watchdog keeps its command, so that has to kill an engine that is started later.
     List<String> kill = node().killCommand();
     stopWithoutACrash();
+    Listeners before = Listeners.on(node().port());
     reach(Role.PRIMARY);
+    Listeners server = Listeners.on(node().port()).without(before).of(ownAddress());
 
-    long end = System.nanoTime() + LONGEST_KILL.toNanos();
-    while (!findsNothingToKill(kill)) {
-      assertThat(System.nanoTime() - end)
-          .withFailMessage("killCommand() has to exit with 0 once nothing is left to kill")
-          .isNegative();
-      Thread.sleep(KILL_PAUSE.toMillis());
+    long end = System.nanoTime() + longestKill().toNanos();
+    // The probe may believe a file that the command removes, and a frozen server obeys no request.
+    server.signal("STOP");
+    try {
+      while (!findsNothingToKill(kill)) {
+        assertThat(System.nanoTime() - end)
+            .withFailMessage("killCommand() has to exit with 0 once nothing is left to kill")
+            .isNegative();
+        Thread.sleep(KILL_PAUSE.toMillis());
+      }
+      while (server.isAnyOpen()) {
+        assertThat(System.nanoTime() - end)
+            .withFailMessage("killCommand() has exited with 0, and the server still listens")
+            .isNegative();
+        Thread.sleep(KILL_PAUSE.toMillis());
+      }
+    } finally {
+      server.signal("CONT");
     }
     assertThat(node().probe().running())
         .as("the probe after killCommand() has exited with 0")
@@ -238,11 +248,34 @@ public abstract class RoleEngineContract extends EngineModuleContract {
       Thread.sleep(KILL_PAUSE.toMillis());
     }
 
-    if (tellsCrashes()) {
-      assertThat(node().hasCrashed()).as("hasCrashed() after killCommand()").isTrue();
-    }
+    assertThat(node().hasCrashed()).as("hasCrashed() after killCommand()").isTrue();
     reach(Role.PRIMARY);
     stopWithoutACrash();
+  }
+
+  @Test
+  void noMethodLacksAnotherThatItNeeds() {
+    assertThat(MissingMethod.in(node()).stream().map(MissingMethod::text)).isEmpty();
+  }
+
+  /** A handover stops the primary first, and then finds out whether it can go on. */
+  @Test
+  void anEngineWithPositionsReportsThemWhileItRunsAndAfterItsStop() {
+    assumeFalse(node().standing().answer() == Standing.Answer.UNTOLD, "no standing()");
+    reach(Role.PRIMARY);
+    Standing running = node().standing();
+    assertThat(running.role()).as("the role of a primary, from standing()").contains(Role.PRIMARY);
+    assertThat(running.position()).as("the position of a primary, from standing()").isPresent();
+
+    stopWithoutACrash();
+
+    assertThat(node().standing().position())
+        .as("the final position, from standing() after stop()")
+        .hasValueSatisfying(last -> assertThat(last).isGreaterThanOrEqualTo(running.position().orElseThrow()));
+  }
+
+  private String ownAddress() {
+    return context().cloud().metadata().localIpv4().orElse("127.0.0.1");
   }
 
   private void assumeFailover() {

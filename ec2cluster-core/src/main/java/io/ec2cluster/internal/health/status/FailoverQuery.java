@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.health.status;
 
+import io.ec2cluster.internal.primary.candidates.MissingMethod;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
@@ -238,8 +239,14 @@ final class FailoverQuery {
             .or(() ->
                 heartbeat.candidates().contains(row.node())
                     ? Optional.empty()
-                    : Optional.of("the primary's agent has not listed it as a candidate yet"));
+                    : Optional.of(whyNotListed()));
     return new FailoverReport.Member(row.node(), why.isEmpty(), why);
+  }
+
+  private String whyNotListed() {
+    return MissingMethod.forCandidates(facts.node())
+        .map(MissingMethod::text)
+        .orElse("the primary's agent has not listed it as a candidate yet");
   }
 
   private Optional<String> absence(Member member) {

@@ -289,7 +289,7 @@ final class MemberStatusCollector {
     // The members are not asked at the same instant, so a replica can seem ahead of its primary.
     Optional<Position> best = Stream.concat(ends, own.stream()).max(Position::compareTo);
     OptionalLong behind =
-        own.isPresent() ? own.get().behind(best.orElseThrow()) : OptionalLong.empty();
+        own.isPresent() ? own.get().bytesBehind(best.orElseThrow()) : OptionalLong.empty();
     return behind.isPresent() ? Optional.of(behind.getAsLong()) : Optional.empty();
   }
 

@@ -219,7 +219,7 @@ public final class CandidateTable {
 
   private OptionalLong lag(Standing standing) {
     return standing.position().isPresent() && best.isPresent()
-        ? standing.position().get().behind(best.get())
+        ? standing.position().get().bytesBehind(best.get())
         : OptionalLong.empty();
   }
 

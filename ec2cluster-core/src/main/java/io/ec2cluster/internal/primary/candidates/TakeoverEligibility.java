@@ -172,7 +172,7 @@ public record TakeoverEligibility(List<Row> rows, Optional<String> first) {
     OptionalLong lag =
         table
             .position(member.instanceId())
-            .flatMap(own -> primary.map(own::behind))
+            .flatMap(own -> primary.map(own::bytesBehind))
             .orElse(OptionalLong.empty());
     return new Row(
         member,
@@ -194,7 +194,8 @@ public record TakeoverEligibility(List<Row> rows, Optional<String> first) {
     if (lag.isEmpty()) {
       return Optional.of(table.missingData(id).orElse("follows another timeline than the primary"));
     }
-    return lag.getAsLong() <= bound.bytes()
+    // Of counted changes only the primary's agent knows the size, and it names the candidates.
+    return !primary.get().inBytes() || lag.getAsLong() <= bound.bytes()
         ? Optional.empty()
         : Optional.of(
             "%s behind the primary, more than failover-lag (%s)"

@@ -84,7 +84,8 @@ record HandoverCatchUp(EngineNode node, Duration deadline, boolean required) {
       }
       // What a replica does not report is left to the checks after the stop.
       long behind = standing.applied().map(at -> at.behind(target.get()).orElse(0)).orElse(0L);
-      if (silences == 0 && behind <= PARTIAL_RECORD) {
+      boolean inBytes = target.get().inBytes();
+      if (silences == 0 && behind <= (inBytes ? PARTIAL_RECORD : 0)) {
         return Duration.ofNanos(asked - begun);
       }
       if (limit.isOver()) {
@@ -95,7 +96,7 @@ record HandoverCatchUp(EngineNode node, Duration deadline, boolean required) {
       step.progress(
           limit.words(
               "waiting for %s, which is %s behind"
-                  .formatted(replica.instanceId(), Sizes.text(behind))));
+                  .formatted(replica.instanceId(), inBytes ? Sizes.text(behind) : behind + " changes")));
       step.time().sleep(PAUSE);
     }
     return Duration.ZERO;
