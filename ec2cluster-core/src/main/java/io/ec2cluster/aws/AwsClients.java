@@ -42,14 +42,22 @@ public final class AwsClients implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
 
+  static {
+    // Build tools leave on the class path what no module requires, such as the libraries of AWS.
+    AwsClients.class.getModule().addReads(AwsClients.class.getClassLoader().getUnnamedModule());
+  }
+
   private final AwsRegions regions;
   private final AwsEndpoints endpoints;
   private final Supplier<Optional<String>> metadataRegion;
   private final Supplier<ProfileFile> profiles;
   private final Supplier<AwsCredentialsProvider> credentials;
   private final Supplier<SdkHttpClient> http = Suppliers.memoize(AwsClients::httpClient);
-  private final Supplier<Route53Client> route53;
-  private final Supplier<Ec2Client> ec2;
+
+  // Not of their own types, which Java would load here, also if their libraries are left out.
+  private final Supplier<SdkClient> route53;
+  private final Supplier<SdkClient> ec2;
+
   private final Deque<SdkAutoCloseable> opened = new ArrayDeque<>();
   private boolean closed;
 
@@ -78,7 +86,7 @@ public final class AwsClients implements AutoCloseable {
 
   /** The Route 53 client. The service is global and needs no region. */
   public Route53Client route53() {
-    return route53.get();
+    return (Route53Client) route53.get();
   }
 
   /**
@@ -87,7 +95,7 @@ public final class AwsClients implements AutoCloseable {
    * @throws io.ec2cluster.UsageException if no region is known
    */
   public Ec2Client ec2() {
-    return ec2.get();
+    return (Ec2Client) ec2.get();
   }
 
   /**
@@ -188,8 +196,8 @@ public final class AwsClients implements AutoCloseable {
     return AwsCredentialsResolver.of(builder.settings, builder.environment, profiles);
   }
 
-  private static <C> Supplier<C> orMade(Optional<C> own, Supplier<C> made) {
-    return own.<Supplier<C>>map(client -> () -> client)
+  private static Supplier<SdkClient> orMade(Optional<SdkClient> own, Supplier<SdkClient> made) {
+    return own.<Supplier<SdkClient>>map(client -> () -> client)
         .orElseGet(() -> Suppliers.memoize(() -> AwsLibraries.using(made)));
   }
 
@@ -200,8 +208,8 @@ public final class AwsClients implements AutoCloseable {
     private Supplier<Optional<String>> metadataRegion = Optional::empty;
     private Supplier<ProfileFile> profiles = ProfileFile::defaultProfileFile;
     private Optional<AwsCredentialsProvider> credentials = Optional.empty();
-    private Optional<Route53Client> route53 = Optional.empty();
-    private Optional<Ec2Client> ec2 = Optional.empty();
+    private Optional<SdkClient> route53 = Optional.empty();
+    private Optional<SdkClient> ec2 = Optional.empty();
 
     private Builder(ClusterSettings.Aws settings) {
       this.settings = settings;

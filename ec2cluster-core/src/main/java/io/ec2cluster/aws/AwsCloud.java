@@ -1,5 +1,6 @@
 package io.ec2cluster.aws;
 
+import software.amazon.awssdk.core.SdkClient;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.ProgressListener;
@@ -67,16 +68,16 @@ public final class AwsCloud implements Cloud {
   private final Time time;
   private final Supplier<InstanceMetadata> metadata;
   private final AwsClients clients;
-  private final Ec2Instances instances;
-  private final Ec2Lookup lookup;
-  private final OwnerLiveness liveness;
+  private final Supplier<Ec2Instances> instances;
+  private final Supplier<Ec2Lookup> lookup;
+  private final Supplier<OwnerLiveness> liveness;
   private final Supplier<DynamoDbClient> dynamoDb;
   private final Supplier<Optional<String>> caller;
   private final Supplier<HostedZone> zone;
   private final AwsRetry retry;
-  private final SsmCommands remoteCommands;
-  private final RemoteShell shell;
-  private final SsmParameters parameters;
+  private final Supplier<SsmCommands> remoteCommands;
+  private final Supplier<RemoteShell> shell;
+  private final Supplier<SsmParameters> parameters;
   private final Map<PasswordReference, SharedSecret> secrets = new ConcurrentHashMap<>();
 
   private AwsCloud(Builder builder) {
@@ -85,18 +86,20 @@ public final class AwsCloud implements Cloud {
     metadata = Suppliers.memoize(() -> builder.source().read());
     clients = builder.clients.metadataRegion(() -> metadata.get().region()).build();
     retry = new AwsRetry(time, builder.random, settings.aws().retryDeadline(), builder.listener);
-    instances = new Ec2Instances(clients::ec2, retry);
-    lookup = new Ec2Lookup(clients::ec2, retry);
-    liveness = new Ec2Liveness(instances, metadata, time);
+    instances = made(() -> new Ec2Instances(clients::ec2, retry));
+    lookup = made(() -> new Ec2Lookup(clients::ec2, retry));
+    liveness = made(() -> new Ec2Liveness(instances.get(), metadata, time));
     dynamoDb = made(() -> clients.regional("DynamoDB", DynamoDbClient.builder()));
     caller = Suppliers.memoize(() -> CallerIdentity.find(clients, dynamoDb));
-    Supplier<SsmClient> ssm = made(() -> clients.regional("SSM", SsmClient.builder()));
-    remoteCommands = new SsmCommands(ssm, retry, time, builder.random);
-    shell = new SsmShell(remoteCommands, time, builder.random);
-    parameters = new SsmParameters(ssm, retry, metadata);
-    zone = Suppliers.memoize(() -> builder.zone.orElseGet(this::configuredZone));
+    Supplier<SdkClient> ssm = made(() -> clients.regional("SSM", SsmClient.builder()));
+    RandomGenerator random = builder.random;
+    remoteCommands = made(() -> new SsmCommands(() -> (SsmClient) ssm.get(), retry, time, random));
+    shell = made(() -> new SsmShell(remoteCommands.get(), time, random));
+    parameters = made(() -> new SsmParameters(() -> (SsmClient) ssm.get(), retry, metadata));
+    zone = made(() -> builder.zone.orElseGet(this::configuredZone));
   }
 
+  /** Made at its first use, so that an application needs only the libraries that it uses. */
   private static <C> Supplier<C> made(Supplier<C> client) {
     return Suppliers.memoize(() -> AwsLibraries.using(client));
   }
@@ -126,7 +129,7 @@ public final class AwsCloud implements Cloud {
 
   @Override
   public OwnerLiveness liveness() {
-    return liveness;
+    return liveness.get();
   }
 
   /** Not needed, because EC2 knows which instances are alive. */
@@ -144,7 +147,7 @@ public final class AwsCloud implements Cloud {
    */
   @Override
   public Map<String, InstanceState> instances(String cluster, Set<String> instanceIds) {
-    return lookup.states(instanceIds);
+    return lookup.get().states(instanceIds);
   }
 
   /**
@@ -153,7 +156,7 @@ public final class AwsCloud implements Cloud {
    */
   @Override
   public Optional<Fencing> fencing() {
-    return Optional.of(new Ec2Fencing(instances, metadata, settings.aws().fenceDeadline()));
+    return Optional.of(new Ec2Fencing(instances.get(), metadata, settings.aws().fenceDeadline()));
   }
 
   /**
@@ -163,7 +166,7 @@ public final class AwsCloud implements Cloud {
    */
   @Override
   public Optional<RemoteShell> remoteShell() {
-    return Optional.of(shell);
+    return Optional.of(shell.get());
   }
 
   /**
@@ -172,7 +175,7 @@ public final class AwsCloud implements Cloud {
    */
   @Override
   public Optional<Secret> secret(PasswordReference reference) {
-    return parameters.find(reference);
+    return parameters.get().find(reference);
   }
 
   /**
@@ -231,7 +234,7 @@ public final class AwsCloud implements Cloud {
   @Override
   public List<Inspection> inspections() {
     Optional<SsmCommands> remote =
-        shell.isChosenBy(settings) ? Optional.of(remoteCommands) : Optional.empty();
+        shell.get().isChosenBy(settings) ? Optional.of(remoteCommands.get()) : Optional.empty();
     return new AwsInspections(clients, metadata, settings.aws(), remote, retry, time).all();
   }
 
@@ -285,7 +288,7 @@ public final class AwsCloud implements Cloud {
     }
     String instanceId = metadata().instanceId();
     try {
-      instances.tag(instanceId, key, value);
+      instances.get().tag(instanceId, key, value);
     } catch (EnvironmentException | UsageException e) {
       LOG.warn(
           "instance {} was not tagged {}={}, which changes no role: {}",
@@ -300,7 +303,7 @@ public final class AwsCloud implements Cloud {
   @Override
   public Map<String, String> members(String cluster) {
     return settings.aws().tagRole()
-        ? lookup.tagged(
+        ? lookup.get().tagged(
             Ec2Instances.roleTag(cluster), Stream.of(Role.values()).map(Role::label).toList())
         : Map.of();
   }

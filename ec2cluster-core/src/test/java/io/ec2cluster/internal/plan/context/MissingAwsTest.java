@@ -3,6 +3,10 @@ package io.ec2cluster.internal.plan.context;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.regex.Pattern;
+import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.spi.EngineCatalog;
+import io.ec2cluster.Ec2Cluster;
 import com.google.common.base.Splitter;
 import io.ec2cluster.ProgressListener;
 import io.ec2cluster.UsageException;
@@ -36,15 +40,21 @@ class MissingAwsTest {
   @Test
   void withoutAllOfThemTheFirstIsNamedWithWhatToDo() throws Exception {
     assertThat(message("software", EntersAws.class))
-        .contains("software.amazon.awssdk:route53 is not on the class path")
+        .contains("software.amazon.awssdk:dynamodb is not on the class path")
         .contains("<exclusions>", "<dependency>", "cloud: local");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ec2", "dynamodb", "url-connection-client"})
+  @ValueSource(strings = {"ec2", "route53", "dynamodb", "url-connection-client"})
   void oneThatIsMissingIsNamedWhenItIsNeeded(String service) throws Exception {
     assertThat(message("awssdk/" + service, EntersAws.class))
         .contains("software.amazon.awssdk:" + service + " is not on the class path");
+  }
+
+  @Test
+  void anElectionNeedsNoOtherServiceThanDynamoDb() throws Exception {
+    assertThat(message("awssdk/(route53|ec2|ssm|s3|secretsmanager|sts)/", Elects.class))
+        .isEqualTo("started");
   }
 
   @Test
@@ -129,7 +139,7 @@ class MissingAwsTest {
     }
     for (String entry :
         Splitter.on(File.pathSeparatorChar).split(System.getProperty("java.class.path", ""))) {
-      if (!entry.contains(leftOut)) {
+      if (!Pattern.compile(leftOut).matcher(entry).find()) {
         kept.add(Path.of(entry).toUri().toURL());
       }
     }
@@ -145,6 +155,29 @@ class MissingAwsTest {
     @Override
     public String call() {
       return AwsLibraries.findMisfit().orElse("it fits");
+    }
+  }
+
+  /** Takes part in an election, whose requests go to a port where nothing listens. */
+  public static final class Elects implements Callable<String> {
+    @Override
+    public String call() {
+      Map<String, String> environment =
+          Map.of(
+              "AWS_EC2_METADATA_DISABLED", "true",
+              "AWS_REGION", "eu-west-1",
+              "AWS_ENDPOINT_URL", "http://127.0.0.1:1",
+              "AWS_ACCESS_KEY_ID", "test",
+              "AWS_SECRET_ACCESS_KEY", "test");
+      try (Ec2Cluster cluster =
+          Ec2Cluster.builder()
+              .catalog(EngineCatalog.of())
+              .settings(ClusterSettings.builder("shop").build())
+              .environment(environment)
+              .build()) {
+        cluster.election("billing").start().close();
+        return "started";
+      }
     }
   }
 
@@ -166,6 +199,7 @@ class MissingAwsTest {
         AwsCloud aws = cloud.as(AwsCloud.class).orElseThrow();
         assertThat(aws.clients().ec2()).isNotNull();
         assertThat(aws.dynamoDb("ec2cluster")).isNotNull();
+        assertThat(aws.clients().route53()).isNotNull();
         return "nothing is missing";
       } catch (UsageException missing) {
         return String.valueOf(missing.getMessage());

@@ -28,7 +28,7 @@ public final class AwsLibraries {
   private static final String NEEDED = "software/amazon/awssdk/awscore/retry/AwsRetryStrategy";
 
   /** Every client brings what all of them share; this one is always needed. */
-  private static final String FIRST = "route53";
+  private static final String FIRST = "dynamodb";
 
   /** The version of our build, because the compiler copies a constant (JLS 13.1). */
   private static final String EXPECTED = VersionInfo.SDK_VERSION;
@@ -46,8 +46,8 @@ public final class AwsLibraries {
           "aws-json-protocol",
           "aws-query-protocol",
           "aws-xml-protocol",
+          "route53",
           FIRST,
-          "dynamodb",
           "ec2",
           "s3",
           "secretsmanager",
