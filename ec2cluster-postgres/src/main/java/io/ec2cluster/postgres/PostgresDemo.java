@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres;
 
+import java.util.Set;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.demo.DemoEngine;
 import io.ec2cluster.internal.demo.DemoNode;
@@ -51,6 +52,11 @@ final class PostgresDemo implements DemoEngine {
     Path data = PostgresDemoServers.dataDirectory(node);
     new ImmediateShutdown(context, data).stop();
     new ImmediateShutdown(context, Proc.deleted(data)).stop();
+  }
+
+  @Override
+  public Set<String> companions() {
+    return Set.of("pgbouncer", "pgbackrest");
   }
 
   /** PostgreSQL refuses to run as root. */

@@ -43,6 +43,7 @@ record DeletedDemo(OperationContext context, DemoPlay play, DemoCluster cluster)
     for (DemoNode node : cluster.nodes()) {
       play.stop(context, node);
     }
+    processes().killCompanions(play.companions());
     if (proven
         && FileAccess.listIfPresent(cluster.directory(), "*").stream().allMatch(this::isOwn)) {
       cluster.remove();

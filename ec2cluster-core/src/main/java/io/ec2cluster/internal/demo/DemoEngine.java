@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.demo;
 
+import java.util.Set;
 import io.ec2cluster.spi.OperationContext;
 
 /**
@@ -30,4 +31,9 @@ public interface DemoEngine {
    * @throws io.ec2cluster.EnvironmentException if a process is still running after some seconds
    */
   void stop(OperationContext context, DemoNode node) throws InterruptedException;
+
+  /** The programs that a node may run beside its server, and that outlive it. None by default. */
+  default Set<String> companions() {
+    return Set.of();
+  }
 }

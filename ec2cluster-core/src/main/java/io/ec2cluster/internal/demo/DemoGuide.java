@@ -23,12 +23,14 @@ record DemoGuide(DemoCluster cluster) {
           "EC2CLUSTER_DEMO_READER_URL",
           "pgjdbc",
           "EC2CLUSTER_DEMO_JDBC_URL",
+          "our driver",
+          "EC2CLUSTER_DEMO_DRIVER_URL",
           "page",
           "EC2CLUSTER_DEMO_PAGE_URL");
 
   /** The command that takes the demo's variables out of a shell. */
   static String unset() {
-    return "unset EC2CLUSTER_CONFIG EC2CLUSTER_METADATA "
+    return "unset EC2CLUSTER_CONFIG EC2CLUSTER_METADATA EC2CLUSTER_DEMO_CONFIG "
         + String.join(" ", URL_VARIABLES.values());
   }
 
@@ -71,6 +73,9 @@ record DemoGuide(DemoCluster cluster) {
     StringBuilder text = new StringBuilder(unset() + "\n");
     text.append(export("EC2CLUSTER_CONFIG", node.configFile().toString()));
     text.append(export("EC2CLUSTER_METADATA", node.metadataFile().toString()));
+    Path application = cluster.directory().resolve("application.yaml");
+    DemoDirectory.write(application, NodeFiles.application(cluster.cloudDirectory()));
+    text.append(export("EC2CLUSTER_DEMO_CONFIG", application.toString()));
     urls.forEach((label, url) -> {
       String variable = URL_VARIABLES.get(label);
       if (variable != null) {

@@ -20,7 +20,7 @@ public record DemoOptions(
                 "download the software from the distribution's packages, even if it is installed",
             defaultValue = "false")
         boolean fetch,
-    @Setting("where the demo creates its directory; by default /tmp") Optional<Path> directory,
+    @Setting("where the demo creates its directory; by default $TMPDIR, or else /tmp") Optional<Path> directory,
     @Setting(
             value =
                 "then kill the primary's server, and watch a replica take over (not for elb and etcd)",
@@ -37,11 +37,11 @@ public record DemoOptions(
     if (killPrimary.isPresent() && (starts || stop.isPresent())) {
       throw new InvalidSettingException(
           "kill-primary",
-          "found beside another option, expected it alone: it acts on an earlier 'demo --keep'");
+          "cannot be combined with other options, because it acts on an earlier 'demo --keep'");
     }
     if (stop.isPresent() && starts) {
       throw new InvalidSettingException(
-          "stop", "found beside another option, expected it alone: it ends an earlier demo");
+          "stop", "cannot be combined with other options, because it ends an earlier demo");
     }
   }
 }

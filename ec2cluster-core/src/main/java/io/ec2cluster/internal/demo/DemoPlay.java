@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.demo;
 
+import java.util.Set;
 import io.ec2cluster.spi.OperationContext;
 import java.util.function.Function;
 
@@ -41,4 +42,9 @@ public interface DemoPlay {
    * @throws io.ec2cluster.EnvironmentException if a process is still running after some seconds
    */
   void stop(OperationContext context, DemoNode node) throws InterruptedException;
+
+  /** As {@link DemoEngine#companions}. */
+  default Set<String> companions() {
+    return Set.of();
+  }
 }

@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.demo;
 
+import io.ec2cluster.host.ServerKill;
+import java.util.Set;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
@@ -93,6 +95,18 @@ final class DemoProcesses {
     // A watchdog outlives its agent, and would kill the servers of the next demo in this directory.
     // Its arguments are the write lease, which may be in /run, and then the state directory.
     kill(List.of(NodeFile.WRITE_LEASE.extension() + "\0" + cluster.directory() + "/"));
+  }
+
+  /** Kills the processes of these programs whose arguments name a file of the demo. */
+  void killCompanions(Set<String> programs) throws InterruptedException {
+    ServerKill.killAll(
+        () ->
+            Proc.pids().stream()
+                .filter(pid -> programs.contains(Proc.read(pid, "comm").strip()))
+                .filter(pid -> Proc.read(pid, "cmdline").contains(cluster.directory() + "/"))
+                .toList(),
+        "the demo in " + cluster.directory(),
+        time);
   }
 
   private static Path log(DemoNode node) {

@@ -238,6 +238,7 @@ public final class Demonstration {
         failures.add(failure);
       }
     }
+    new DemoProcesses(cluster, context.time()).killCompanions(play.companions());
     if (!failures.isEmpty()) {
       throw failures.get(0);
     }

@@ -46,9 +46,11 @@ public final class KeptDemos {
     }
   }
 
-  /** Where temporary files are kept. */
+  /** Where temporary files are kept. Java itself ignores {@code TMPDIR}. */
   public static Path place() {
-    return Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
+    String ofJava = System.getProperty("java.io.tmpdir", "/tmp");
+    String ofShell = System.getenv().getOrDefault("TMPDIR", "");
+    return Path.of(ofJava.equals("/tmp") && !ofShell.isEmpty() ? ofShell : ofJava).toAbsolutePath();
   }
 
   /** The id of the effective user, who owns {@code /proc/self} (proc(5)). */

@@ -35,6 +35,18 @@ final class NodeFiles {
         + YamlWriter.text(values, YAMLGenerator.Feature.MINIMIZE_QUOTES, Object::toString);
   }
 
+  /** The configuration of an application that takes part in elections, or views the cluster. */
+  static String application(Path localDirectory) {
+    return YamlWriter.text(
+        ImmutableMap.of(
+            "cluster", DemoCluster.NAME,
+            "cloud", "local",
+            "local-dir", localDirectory.toString(),
+            "dns", names()),
+        YAMLGenerator.Feature.MINIMIZE_QUOTES,
+        Object::toString);
+  }
+
   private static Map<String, Object> names() {
     return ImmutableMap.<String, Object>builder()
         .put("zone", DemoCluster.ZONE.text())

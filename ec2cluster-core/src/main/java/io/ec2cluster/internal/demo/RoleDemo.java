@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.demo;
 
+import java.util.Set;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Service;
 import java.util.function.Function;
@@ -66,5 +67,10 @@ public final class RoleDemo implements DemoPlay {
   @Override
   public void stop(OperationContext context, DemoNode node) throws InterruptedException {
     engine.stop(context, node);
+  }
+
+  @Override
+  public Set<String> companions() {
+    return engine.companions();
   }
 }
