@@ -1,7 +1,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>com.example</groupId>
-  <artifactId>memcached-engine</artifactId>
+  <artifactId>mariadb-engine</artifactId>
   <version>1.0</version>
 
   <properties>
@@ -19,21 +19,8 @@
     </dependency>
     <dependency>
       <groupId>io.ec2cluster</groupId>
-      <artifactId>ec2cluster-core</artifactId>
+      <artifactId>ec2cluster-contracts</artifactId>
       <version>${ec2cluster.version}</version>
-      <classifier>contracts</classifier>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <version>5.14.5</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <version>3.27.7</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
