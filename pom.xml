@@ -26,12 +26,19 @@
     <module>ec2cluster-etcd</module>
     <module>ec2cluster-elb</module>
     <module>ec2cluster-cli</module>
+    <!-- One dependency for each kind of user. These are made from the modules above. -->
+    <module>ec2cluster-core/bom</module>
+    <module>ec2cluster-core/elections</module>
+    <module>ec2cluster-postgres/jdbc</module>
+    <module>ec2cluster-cli/junit</module>
   </modules>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- The top of the repository, as a module sees it. -->
+    <top.directory>${project.basedir}/..</top.directory>
 
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <aws-servicequotas.version>2.40.2</aws-servicequotas.version>
@@ -352,7 +359,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>${project.basedir}/..</directory>
+        <directory>${top.directory}</directory>
         <targetPath>META-INF</targetPath>
         <includes>
           <include>LICENSE</include>
@@ -392,7 +399,7 @@
               <configuration>
                 <archive>
                   <manifestEntries>
-                    <Automatic-Module-Name>${automatic.module.name}</Automatic-Module-Name>
+                    <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
                     <Implementation-Version>${project.version}</Implementation-Version>
                   </manifestEntries>
                 </archive>
@@ -439,6 +446,37 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>${maven-antrun.version}</version>
+          <executions>
+            <execution>
+              <!-- Adds src/main/module/module-info.java to the finished jar of a module that gives this a phase.
+                   So everything else is compiled and tested on the class path. -->
+              <id>module-info</id>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <target>
+                  <property name="jar" value="${project.build.directory}/${project.build.finalName}.jar"/>
+                  <property name="descriptor" value="${project.build.directory}/module"/>
+                  <delete dir="${descriptor}"/>
+                  <mkdir dir="${descriptor}"/>
+                  <javac srcdir="src/main/module" sourcepath="" destdir="${descriptor}" release="${maven.compiler.release}"
+                         includeantruntime="false" nowarn="true" modulepathref="maven.compile.classpath">
+                    <compilerarg value="--patch-module=${module.name}=${jar}"/>
+                    <compilerarg value="--module-version=${project.version}"/>
+                    <compilerarg line="-proc:none -Xlint:-module"/>
+                  </javac>
+                  <exec executable="${java.home}/bin/jar" failonerror="true">
+                    <arg line="-J-XX:TieredStopAtLevel=1 --update --date=${project.build.outputTimestamp}"/>
+                    <arg value="--file=${jar}"/>
+                    <arg value="-C"/>
+                    <arg value="${descriptor}"/>
+                    <arg value="module-info.class"/>
+                  </exec>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -479,6 +517,7 @@
           <version>${maven-surefire.version}</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm.flags} ${it.jvm.compiler}</argLine>
+            <useModulePath>false</useModulePath>
             <forkCount>${it.forks}</forkCount>
             <excludedGroups>${test.left-out}</excludedGroups>
             <!-- The same everywhere, and happens to have the longest classes early enough that the forks end together. -->
@@ -554,6 +593,19 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Made from core's tests, so it cannot be built without them. -->
+      <id>contracts</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <modules>
+        <module>ec2cluster-core/contracts</module>
+      </modules>
+    </profile>
     <profile>
       <!-- -Dmaven.test.skip leaves the libraries of the tests away too, which are half of all: for the first use,
            and for who installs the libraries for projects of their own. -->
@@ -678,7 +730,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Sources and Javadoc beside every artifact. -->
+      <!-- Beside -Plibraries: what Maven Central asks for. -->
       <id>release</id>
       <build>
         <plugins>
@@ -711,6 +763,18 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- All artifacts with their sources and Javadoc, and no test is run: mvn -Plibraries install. -->
+      <id>libraries</id>
+      <properties>
+        <skipTests>true</skipTests>
+        <skipITs>true</skipITs>
+      </properties>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
@@ -738,6 +802,7 @@
                   <doclint>all,-missing</doclint>
                   <failOnWarnings>true</failOnWarnings>
                   <notimestamp>true</notimestamp>
+                  <legacyMode>true</legacyMode>
                   <excludePackageNames>io.ec2cluster.internal:io.ec2cluster.internal.*:io.ec2cluster.*.internal:io.ec2cluster.*.internal.*</excludePackageNames>
                 </configuration>
               </execution>

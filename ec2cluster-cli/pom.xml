@@ -12,11 +12,12 @@
   <description>The command line: one jar with every engine</description>
 
   <properties>
-    <automatic.module.name>io.ec2cluster.cli</automatic.module.name>
+    <module.name>io.ec2cluster.cli</module.name>
     <maven.test.skip>false</maven.test.skip>
     <skipTests>${maven.test.skip}</skipTests>
     <invoker.skip>${skipTests}</invoker.skip>
     <runnable-jar.file>${project.build.directory}/ec2cluster.jar</runnable-jar.file>
+    <example.contract.skip>true</example.contract.skip>
     <runnable-jar.skip>false</runnable-jar.skip>
     <!-- The packages are built under -Ppackages, and under -Pci for the test hosts. -->
     <deb.phase>none</deb.phase>
@@ -579,6 +580,18 @@
 
   <profiles>
     <profile>
+      <id>full</id>
+      <properties>
+        <example.contract.skip>false</example.contract.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>libraries</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+    <profile>
       <!-- Without tests there is no such jar, and the plug-in that packs the command would ask for it. -->
       <id>contracts</id>
       <activation>
@@ -590,8 +603,8 @@
       <dependencies>
         <dependency>
           <groupId>io.ec2cluster</groupId>
-          <artifactId>ec2cluster-core</artifactId>
-          <classifier>contracts</classifier>
+          <artifactId>ec2cluster-contracts</artifactId>
+          <version>${project.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>
@@ -617,10 +630,16 @@
                 </goals>
                 <configuration>
                   <projectsDirectory>src/it</projectsDirectory>
+                  <pomExcludes>
+                    <!-- The module in junit/ builds these. -->
+                    <pomExclude>modules/pom.xml</pomExclude>
+                    <pomExclude>spring/pom.xml</pomExclude>
+                  </pomExcludes>
                   <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
                   <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
                   <settingsFile>src/it/settings.xml</settingsFile>
                   <extraArtifacts>
+                    <extraArtifact>io.ec2cluster:ec2cluster-contracts:${project.version}:jar</extraArtifact>
                     <extraArtifact>io.ec2cluster:ec2cluster-core:${project.version}:jar:contracts</extraArtifact>
                     <extraArtifact>io.ec2cluster:ec2cluster-postgres:${project.version}:jar:client</extraArtifact>
                   </extraArtifacts>

@@ -12,7 +12,7 @@
   <description>Roles, records, names, metadata, plans and the two back ends: what every engine stands on</description>
 
   <properties>
-    <automatic.module.name>io.ec2cluster.core</automatic.module.name>
+    <module.name>io.ec2cluster.core</module.name>
     <!-- No other module is built beside this one, and its integration tests wait half of the time. -->
     <test.forks>2</test.forks>
     <it.forks>3</it.forks>
@@ -207,6 +207,16 @@
                 <exclude>**/*Test$*.class</exclude>
               </excludes>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>module-info</id>
+            <phase>package</phase>
           </execution>
         </executions>
       </plugin>

@@ -12,7 +12,7 @@
   <description>Restart behind a load balancer</description>
 
   <properties>
-    <automatic.module.name>io.ec2cluster.elb</automatic.module.name>
+    <module.name>io.ec2cluster.elb</module.name>
   </properties>
 
   <dependencies>
@@ -63,4 +63,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>module-info</id>
+            <phase>package</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

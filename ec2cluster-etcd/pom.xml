@@ -12,7 +12,7 @@
   <description>etcd: a group of instances becomes one cluster and stays one</description>
 
   <properties>
-    <automatic.module.name>io.ec2cluster.etcd</automatic.module.name>
+    <module.name>io.ec2cluster.etcd</module.name>
   </properties>
 
   <dependencies>
@@ -81,4 +81,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>module-info</id>
+            <phase>package</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -12,7 +12,7 @@
   <description>PostgreSQL as a role engine</description>
 
   <properties>
-    <automatic.module.name>io.ec2cluster.postgres</automatic.module.name>
+    <module.name>io.ec2cluster.postgres</module.name>
   </properties>
 
   <dependencies>
@@ -103,7 +103,7 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The JDBC driver and AgentView, without the rest of this module and of core. -->
+            <!-- The JDBC driver and AgentView, without the rest of this module and of core. ec2cluster-jdbc is made of it. -->
             <id>client-jar</id>
             <goals>
               <goal>shade</goal>
@@ -155,6 +155,16 @@
                 </filter>
               </filters>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>module-info</id>
+            <phase>package</phase>
           </execution>
         </executions>
       </plugin>

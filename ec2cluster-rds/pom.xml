@@ -12,7 +12,7 @@
   <description>RDS replica sizing for MySQL, MariaDB, PostgreSQL, Oracle and SQL Server</description>
 
   <properties>
-    <automatic.module.name>io.ec2cluster.rds</automatic.module.name>
+    <module.name>io.ec2cluster.rds</module.name>
   </properties>
 
   <dependencies>
@@ -82,4 +82,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>module-info</id>
+            <phase>package</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

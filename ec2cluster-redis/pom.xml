@@ -12,7 +12,7 @@
   <description>Redis and Valkey as a role engine</description>
 
   <properties>
-    <automatic.module.name>io.ec2cluster.redis</automatic.module.name>
+    <module.name>io.ec2cluster.redis</module.name>
   </properties>
 
   <dependencies>
@@ -62,4 +62,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>module-info</id>
+            <phase>package</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -14,6 +14,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
       <groupId>io.ec2cluster</groupId>
       <artifactId>ec2cluster-core</artifactId>
       <version>${project.version}</version>
@@ -209,6 +214,7 @@
                 <source>../../ec2cluster-etcd/src/main/java</source>
                 <source>../../ec2cluster-elb/src/main/java</source>
                 <source>../../ec2cluster-cli/src/main/java</source>
+                <source>../../ec2cluster-cli/junit/src/main/java</source>
               </sources>
             </configuration>
           </execution>
@@ -227,6 +233,7 @@
                 <source>../../ec2cluster-etcd/src/test/java</source>
                 <source>../../ec2cluster-elb/src/test/java</source>
                 <source>../../ec2cluster-cli/src/test/java</source>
+                <source>../../ec2cluster-cli/junit/src/test/java</source>
               </sources>
             </configuration>
           </execution>

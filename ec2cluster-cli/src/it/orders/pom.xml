@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency>
+      <!-- The driver's earlier coordinates, which have to keep working. New projects take ec2cluster-jdbc. -->
       <groupId>io.ec2cluster</groupId>
       <artifactId>ec2cluster-postgres</artifactId>
       <version>0.1.0-SNAPSHOT</version>

@@ -11,10 +11,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** The manual's Spring Boot application on a host. It stores an order every 100 ms. */
+/** A Spring Boot application on a host. It stores an order every 100 ms. */
 final class Shop {
-  /** The build makes it from {@code src/it/spring}. */
-  private static final Path JAR = Path.of("target", "it", "spring", "target", "shop-1.0.jar");
+  /** The build makes it from {@code src/it/orders}. */
+  private static final Path JAR = Path.of("target", "it", "orders", "target", "shop-1.0.jar");
 
   private static final String STORED = "stored ";
 

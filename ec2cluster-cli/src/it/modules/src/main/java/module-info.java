@@ -1,0 +1,4 @@
+module shop {
+  requires io.ec2cluster.core;
+  requires java.sql;
+}

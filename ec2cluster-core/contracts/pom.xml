@@ -1,0 +1,112 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ec2cluster</groupId>
+    <artifactId>ec2cluster-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>ec2cluster-contracts</artifactId>
+  <name>ec2cluster-contracts</name>
+  <description>The tests that an engine of your own has to pass</description>
+
+  <properties>
+    <module.name>io.ec2cluster.contracts</module.name>
+    <top.directory>${project.basedir}/../..</top.directory>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.ec2cluster</groupId>
+      <artifactId>ec2cluster-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>compile</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- The same classes as in core's jar with the classifier 'contracts', and as early. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <phase>test-compile</phase>
+            <configuration>
+              <classesDirectory>${project.basedir}/../target/test-classes</classesDirectory>
+              <includes>
+                <include>io/ec2cluster/testing/contract/**</include>
+                <include>io/ec2cluster/testing/standin/**</include>
+                <include>io/ec2cluster/internal/*/fake/*</include>
+              </includes>
+              <excludes>
+                <exclude>**/*Test.class</exclude>
+                <exclude>**/*Test$*.class</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>libraries</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <configuration>
+              <skipSource>true</skipSource>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>sources</classifier>
+                  <classesDirectory>${project.basedir}/../src/test/java</classesDirectory>
+                  <includes>
+                    <include>io/ec2cluster/testing/contract/**</include>
+                    <include>io/ec2cluster/testing/standin/**</include>
+                    <include>io/ec2cluster/internal/*/fake/*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <sourcepath>${project.basedir}/../src/test/java</sourcepath>
+              <sourceFileIncludes>
+                <sourceFileInclude>io/ec2cluster/testing/contract/*Engine*Contract.java</sourceFileInclude>
+              </sourceFileIncludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>
