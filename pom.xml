@@ -460,8 +460,15 @@
                   <property name="descriptor" value="${project.build.directory}/module"/>
                   <delete dir="${descriptor}"/>
                   <mkdir dir="${descriptor}"/>
+                  <path id="modules">
+                    <restrict>
+                      <path refid="maven.compile.classpath"/>
+                      <!-- Its classes are in the driver's jar. -->
+                      <not><name regex="-client[.]jar$"/></not>
+                    </restrict>
+                  </path>
                   <javac srcdir="src/main/module" sourcepath="" destdir="${descriptor}" release="${maven.compiler.release}"
-                         includeantruntime="false" nowarn="true" modulepathref="maven.compile.classpath">
+                         includeantruntime="false" nowarn="true" modulepathref="modules">
                     <compilerarg value="--patch-module=${module.name}=${jar}"/>
                     <compilerarg value="--module-version=${project.version}"/>
                     <compilerarg line="-proc:none -Xlint:-module"/>

@@ -20,8 +20,13 @@
   </properties>
 
   <dependencies>
-    <!-- The exclusions remove nothing: route53 brings the same libraries, one level deeper. Maven takes the nearest
-         version, so an application's own client keeps all of its SDK, instead of a mixture that fails. -->
+    <!-- The exclusions remove nothing: the first client brings the same libraries, one level deeper, and
+         ec2cluster-elections keeps it for that. Maven takes the nearest version,
+         so an application's own client keeps all of its SDK, instead of a mixture that fails. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>secretsmanager</artifactId>
+    </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>route53</artifactId>
@@ -43,10 +48,6 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>ssm</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>secretsmanager</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>ec2cluster-elections</artifactId>
   <name>ec2cluster-elections</name>
-  <description>Leader elections and views of a cluster: core without the libraries that only a node needs</description>
+  <description>Leader elections: core without the large clients of AWS, which only a node needs</description>
 
   <properties>
     <module.name>io.ec2cluster.elections</module.name>
@@ -28,11 +28,11 @@
         </exclusion>
         <exclusion>
           <groupId>software.amazon.awssdk</groupId>
-          <artifactId>s3</artifactId>
+          <artifactId>route53</artifactId>
         </exclusion>
         <exclusion>
           <groupId>software.amazon.awssdk</groupId>
-          <artifactId>secretsmanager</artifactId>
+          <artifactId>s3</artifactId>
         </exclusion>
         <exclusion>
           <groupId>software.amazon.awssdk</groupId>

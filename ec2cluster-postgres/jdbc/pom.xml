@@ -151,17 +151,24 @@
                   </includes>
                 </configuration>
               </execution>
+              <execution>
+                <!-- That of the package in which the driver is. -->
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <classesDirectory>${project.basedir}/../target/reports/apidocs</classesDirectory>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <sourcepath>${project.basedir}/../src/main/java</sourcepath>
-              <sourceFileIncludes>
-                <sourceFileInclude>io/ec2cluster/postgres/ClusterDataSource.java</sourceFileInclude>
-                <sourceFileInclude>io/ec2cluster/postgres/Driver.java</sourceFileInclude>
-              </sourceFileIncludes>
+              <skip>true</skip>
             </configuration>
           </plugin>
         </plugins>

@@ -1,6 +1,5 @@
 package io.ec2cluster;
 
-import io.ec2cluster.internal.health.doctor.EngineMethodsInspection;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
@@ -30,6 +29,7 @@ import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.commands.role.TypedNode;
 import io.ec2cluster.internal.commands.stack.StackQueries;
 import io.ec2cluster.internal.health.doctor.CoreInspections;
+import io.ec2cluster.internal.health.doctor.EngineMethodsInspection;
 import io.ec2cluster.internal.health.doctor.FailoverInspections;
 import io.ec2cluster.internal.health.doctor.HealthInspection;
 import io.ec2cluster.internal.health.doctor.InspectionRunner;
@@ -543,7 +543,8 @@ public final class Ec2Cluster implements AutoCloseable {
 
   /**
    * Ends agents, listeners and elections, and closes the back end unless the application supplied
-   * it. An engine's server goes on serving its clients, unless {@code node().stop()} has stopped it.
+   * it. An engine's server goes on serving its clients, unless {@code node().stop()} has stopped
+   * it.
    */
   @Override
   public void close() {

@@ -33,20 +33,11 @@ class EmbeddingTest {
     assertThat(withoutIndentation(test)).contains(blocks("text").get(0));
   }
 
-  @Test
-  void theProjectWithoutAwsIsThatOfTheText() throws IOException {
-    String pom = withoutIndentation(Files.readString(FIRST.resolve("pom.xml")));
-
-    assertThat(blocks("xml"))
-        .hasSize(2)
-        .last()
-        .satisfies(excluding -> assertThat(pom).contains(withoutIndentation(excluding)));
-  }
-
   @ParameterizedTest
   @CsvSource({
-    "applications/embedding.md, 4, first embedding",
-    "applications/elections.md, 1, embedding"
+    "applications/embedding.md, 2, embedding",
+    "applications/elections.md, 1, embedding",
+    "applications/testing.md, 2, spring embedding"
   })
   void everyExampleIsAWholeFileOfAProjectThatTheBuildCompiles(
       String title, int examples, String projects) throws IOException {
@@ -65,17 +56,27 @@ class EmbeddingTest {
   }
 
   @Test
-  void theSpringProjectHasTheDriversDependencyAndUrlAndNoCodeOfOurs() throws IOException {
+  void theSpringProjectHasTheDependenciesAndTheUrlOfTheText() throws IOException {
     Path spring = PROJECTS.resolve("spring");
-    String page = Document.read("applications/jdbc.md").text();
+    String jdbc = Document.read("applications/jdbc.md").text();
 
-    assertThat(withoutIndentation(Files.readString(spring.resolve("pom.xml"))))
-        .contains(withoutIndentation(BLOCK.matcher(page).results().toList().get(0).group(2)));
-    assertThat(page)
-        .contains(Files.readString(spring.resolve("src/main/resources/application.properties")));
-    assertThat(spring.resolve("src/main/java/com/example/Shop.java"))
-        .content()
-        .doesNotContain("ec2cluster");
+    for (String page : List.of(jdbc, Document.read("applications/testing.md").text())) {
+      String dependency = BLOCK.matcher(page).results().toList().get(0).group(2);
+      assertThat(withoutIndentation(Files.readString(spring.resolve("pom.xml"))))
+          .contains(withoutIndentation(dependency.replaceFirst(".*<version>.*\\n", "")));
+    }
+    assertThat(Files.readAllLines(spring.resolve("src/main/resources/application.properties")))
+        .filteredOn(line -> line.startsWith("spring."))
+        .hasSize(3)
+        .allMatch(jdbc::contains);
+  }
+
+  @Test
+  void theTestThatKillsThePrimaryHasFewerThan30Lines() throws IOException {
+    assertThat(
+            Files.readAllLines(PROJECTS.resolve("spring/src/test/java/com/example/ShopTest.java")))
+        .filteredOn(line -> !line.isBlank())
+        .hasSizeLessThan(30);
   }
 
   private List<String> blocks(String language) {

@@ -25,6 +25,7 @@ import org.w3c.dom.NodeList;
  */
 class PublishedPomsTest {
   private static final Path ROOT = Path.of("..");
+  private static final String BOM = "ec2cluster-core/bom";
 
   private final XPath path = XPathFactory.newInstance().newXPath();
   private Document parent;
@@ -39,7 +40,10 @@ class PublishedPomsTest {
         (NodeList)
             XPathFactory.newInstance()
                 .newXPath()
-                .evaluate("/project/modules/module", pom(ROOT), XPathConstants.NODESET);
+                .evaluate(
+                    "//modules/module[starts-with(., 'ec2cluster-') and . != '" + BOM + "']",
+                    pom(ROOT),
+                    XPathConstants.NODESET);
     return IntStream.range(0, modules.getLength())
         .mapToObj(index -> modules.item(index).getTextContent())
         .toList();
@@ -56,7 +60,7 @@ class PublishedPomsTest {
   void moduleHasNameAndDescriptionOfItsOwnAndInheritsTheRest(String module) throws Exception {
     Document pom = pom(ROOT.resolve(module));
 
-    assertThat(text(pom, "/project/artifactId")).isEqualTo(module);
+    assertThat(text(pom, "/project/artifactId")).isEqualTo(artifact(module));
     assertThat(text(pom, "/project/name")).isNotBlank();
     assertThat(text(pom, "/project/description")).isNotBlank();
     assertThat(text(pom, "/project/parent/version")).isEqualTo(text(parent, "/project/version"));
@@ -66,7 +70,25 @@ class PublishedPomsTest {
 
   @Test
   void everyModuleIsChecked() throws Exception {
-    assertThat(modules()).hasSize(7).contains("ec2cluster-core", "ec2cluster-cli");
+    assertThat(modules()).hasSize(11).contains("ec2cluster-core", "ec2cluster-cli");
+  }
+
+  @Test
+  void theBomHasEveryModuleAndNothingElse() throws Exception {
+    Document bom = pom(ROOT.resolve(BOM));
+
+    assertThat(text(bom, "/project/version")).isEqualTo(text(parent, "/project/version"));
+    assertThat(text(bom, "count(//dependency)")).isEqualTo(String.valueOf(modules().size()));
+    for (String module : modules()) {
+      assertThat(text(bom, "//dependency[artifactId = '%s']/version".formatted(artifact(module))))
+          .as(module)
+          .isEqualTo("${project.version}");
+    }
+  }
+
+  /** A module in another one's folder is named after its own. */
+  private static String artifact(String module) {
+    return module.replaceFirst("ec2cluster-\\w+/", "ec2cluster-");
   }
 
   private String text(Document pom, String expression) throws XPathExpressionException {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ShownCommandsTest {
   /** The engine of {@code docs/applications/extending.md} is not part of the program. */
-  private final DocumentedProgram program = DocumentedProgram.installed().with("memcached");
+  private final DocumentedProgram program = DocumentedProgram.installed().with("mariadb");
 
   @Test
   void everyCommandOfTheDocumentsIsUnderstood() throws IOException {

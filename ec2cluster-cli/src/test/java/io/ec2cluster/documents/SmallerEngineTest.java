@@ -30,10 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The engine of one file in {@code docs/applications/extending.md}: compiled as it stands there,
- * and tested.
- */
+/** The engine of one file in {@code src/it/first}, compiled and tested. */
 @Tag("ci")
 class SmallerEngineTest extends RoleEngineContract {
   private static final String NAME = "CronEngine";
@@ -53,12 +50,7 @@ class SmallerEngineTest extends RoleEngineContract {
 
   @BeforeAll
   static void compile(@TempDir Path classes) throws IOException {
-    String text =
-        Document.read("applications/extending.md").java().stream()
-            .filter(block -> block.contains("class " + NAME))
-            .findFirst()
-            .orElseThrow();
-    Path source = Files.writeString(classes.resolve(NAME + ".java"), text);
+    Path source = Path.of("src/it/first/src/main/java/com/example", NAME + ".java");
     String libraries = System.getProperty("java.class.path", "");
     int compiled =
         ToolProvider.getSystemJavaCompiler()

@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -29,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class ExtendingIT {
   private static final Path BUILT =
-      Path.of("target", "it", "memcached", "target", "memcached-engine-1.0.jar").toAbsolutePath();
-  private static final String PORT_OF_THE_TEXT = "11311";
+      Path.of("target", "it", "mariadb", "target", "mariadb-engine-1.0.jar").toAbsolutePath();
+  private static final String PORT_OF_THE_TEXT = "13306";
 
   private final Path folder;
   private final Processes processes;
@@ -49,6 +50,9 @@ class ExtendingIT {
   /** The files of the text as if they had been typed off, and what {@code mvn package} made. */
   @BeforeEach
   void makeTheProject() throws IOException {
+    // The server of root runs as another user.
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
+    Files.writeString(folder.resolve("password"), "change-me");
     Files.createDirectory(folder.resolve("target"));
     Files.copy(BUILT, folder.resolve("target").resolve(BUILT.getFileName()));
     for (String name : List.of("config.yaml", "node.json")) {
@@ -70,15 +74,16 @@ class ExtendingIT {
 
     assertThat(ended.exitCode()).as(ended.err()).isZero();
     assertThat(ended.out())
-        .containsPattern("memcached +1.0 +\\S*plugins/memcached-engine-1.0.jar +init, ")
-        .contains("Start memcached -dAr -l 127.0.0.1 -p " + port)
-        .containsPattern("this node +i-1: memcached: VERSION 1")
+        .containsPattern("mariadb +1.0 +\\S*plugins/mariadb-engine-1.0.jar +init, ")
+        .contains("Start MariaDB in " + folder)
+        .containsPattern("this node +i-1: MariaDB, primary at 0-")
         .containsPattern("verdict +healthy");
-    assertThat(ended.err()).contains("done: start memcached", "done: publish the primary name");
+    assertThat(ended.err()).contains("done: start MariaDB", "done: publish the primary name");
     assertThat(isListening()).isFalse();
   }
 
   @Test
+  @Tag("full")
   void onTheClassPathTheEngineIsFoundAndWorksToo() throws Exception {
     ProcessResult engines = run(document.commands().get(1));
     ProcessResult init =
@@ -87,18 +92,17 @@ class ExtendingIT {
                 + " --config config.yaml --metadata node.json init");
 
     assertThat(engines.exitCode()).as(engines.err()).isZero();
-    assertThat(engines.out())
-        .containsPattern("memcached +1.0 +\\S*target/memcached-engine-1.0.jar");
+    assertThat(engines.out()).containsPattern("mariadb +1.0 +\\S*target/mariadb-engine-1.0.jar");
     assertThat(init.exitCode()).as(init.err()).isZero();
     assertThat(isListening()).isTrue();
   }
 
   @Test
   void withoutThePlugInTheEngineIsBadUsage() throws Exception {
-    ProcessResult unknown = run("EC2CLUSTER_PLUGINS= ec2cluster memcached init");
-    Path jar = Files.createDirectory(folder.resolve("broken")).resolve("memcached.jar");
+    ProcessResult unknown = run("EC2CLUSTER_PLUGINS= ec2cluster mariadb init");
+    Path jar = Files.createDirectory(folder.resolve("broken")).resolve("mariadb.jar");
     Files.writeString(jar, "no jar");
-    ProcessResult broken = run("ec2cluster --plugins broken memcached init");
+    ProcessResult broken = run("ec2cluster --plugins broken mariadb init");
 
     assertThat(unknown.exitCode()).isEqualTo(2);
     assertThat(broken.exitCode()).isEqualTo(2);

@@ -1,6 +1,5 @@
 package io.ec2cluster.aws;
 
-import software.amazon.awssdk.core.SdkClient;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.ProgressListener;
@@ -51,6 +50,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.core.SdkClient;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.route53.Route53Client;
@@ -303,8 +303,10 @@ public final class AwsCloud implements Cloud {
   @Override
   public Map<String, String> members(String cluster) {
     return settings.aws().tagRole()
-        ? lookup.get().tagged(
-            Ec2Instances.roleTag(cluster), Stream.of(Role.values()).map(Role::label).toList())
+        ? lookup
+            .get()
+            .tagged(
+                Ec2Instances.roleTag(cluster), Stream.of(Role.values()).map(Role::label).toList())
         : Map.of();
   }
 

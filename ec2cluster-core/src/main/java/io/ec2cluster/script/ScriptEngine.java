@@ -1,7 +1,7 @@
 package io.ec2cluster.script;
 
-import io.ec2cluster.doctor.Finding;
 import com.google.common.collect.ImmutableMap;
+import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.os.host.RunnableProgram;

@@ -45,8 +45,8 @@ public record Position(long timeline, long offset, String text, boolean inBytes)
   }
 
   /**
-   * How far this position is behind the other, in its own unit; empty if they are on different timelines, where the
-   * distance is unknown.
+   * How far this position is behind the other, in its own unit; empty if they are on different
+   * timelines, where the distance is unknown.
    */
   public OptionalLong behind(Position other) {
     return timeline == other.timeline

@@ -111,7 +111,8 @@ public record Standing(
 
   /** How far it has applied its data, if it says so. */
   public Optional<Position> applied() {
-    return position.map(at -> new Position(at.timeline(), at.offset() - backlog, at.text(), at.inBytes()));
+    return position.map(
+        at -> new Position(at.timeline(), at.offset() - backlog, at.text(), at.inBytes()));
   }
 
   /** Whether it answered and runs as the primary. */

@@ -3,29 +3,29 @@ package io.ec2cluster.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
-import org.junit.jupiter.api.AfterEach;
-import io.ec2cluster.spi.Position;
-import io.ec2cluster.spi.Standing;
-import io.ec2cluster.spi.Action;
-import java.time.Duration;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.util.Optional;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.Check;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
@@ -367,7 +367,8 @@ class ContractsFindBadEnginesIT {
     private void listen() throws IOException {
       String program = Path.of(System.getProperty("java.home"), "bin", "jwebserver").toString();
       Process started =
-          new ProcessBuilder(program, "-b", "127.0.0.1", "-p", "" + port, "-d", "" + kept()).start();
+          new ProcessBuilder(program, "-b", "127.0.0.1", "-p", "" + port, "-d", "" + kept())
+              .start();
       server = Optional.of(started);
       assertThat(started.inputReader().readLine()).startsWith("Serving");
     }

@@ -1,6 +1,5 @@
 package io.ec2cluster.postgres;
 
-import java.util.Set;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.demo.DemoEngine;
 import io.ec2cluster.internal.demo.DemoNode;
@@ -12,6 +11,7 @@ import io.ec2cluster.postgres.internal.server.PostgresPackages;
 import io.ec2cluster.postgres.internal.server.ProgramSearch;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**

@@ -80,7 +80,9 @@ public final class LocalCluster implements BeforeAllCallback, BeforeEachCallback
     demo().run("demo", engine, "--kill-primary");
   }
 
-  /** Hands the primary's role over to a replica, as planned work does. Returns when that is done. */
+  /**
+   * Hands the primary's role over to a replica, as planned work does. Returns when that is done.
+   */
   public synchronized void handover() {
     demo().awaitCandidate();
     demo().run("handover");

@@ -77,7 +77,10 @@ class LocalClusterIT {
   }
 
   private static List<Long> processesOf(Path folder) {
-    return ProcessHandle.allProcesses().map(ProcessHandle::pid).filter(pid -> uses(pid, folder)).toList();
+    return ProcessHandle.allProcesses()
+        .map(ProcessHandle::pid)
+        .filter(pid -> uses(pid, folder))
+        .toList();
   }
 
   private static boolean uses(long pid, Path folder) {
@@ -91,7 +94,8 @@ class LocalClusterIT {
   }
 
   private static String primaryOf(LocalCluster cluster) throws IOException {
-    return ask(cluster.url(), "EVAL \"return {ok=redis.call('INFO','server'):match('run_id:%w+')}\" 0");
+    return ask(
+        cluster.url(), "EVAL \"return {ok=redis.call('INFO','server'):match('run_id:%w+')}\" 0");
   }
 
   private static String ask(String url, String command) throws IOException {

@@ -1,7 +1,7 @@
 package io.ec2cluster.internal.demo;
 
-import java.util.Set;
 import io.ec2cluster.spi.OperationContext;
+import java.util.Set;
 
 /**
  * The engine-specific part of a {@link RoleDemo}. From the context it may use only the programs,

@@ -20,7 +20,8 @@ public record DemoOptions(
                 "download the software from the distribution's packages, even if it is installed",
             defaultValue = "false")
         boolean fetch,
-    @Setting("where the demo creates its directory; by default $TMPDIR, or else /tmp") Optional<Path> directory,
+    @Setting("where the demo creates its directory; by default $TMPDIR, or else /tmp")
+        Optional<Path> directory,
     @Setting(
             value =
                 "then kill the primary's server, and watch a replica take over (not for elb and etcd)",

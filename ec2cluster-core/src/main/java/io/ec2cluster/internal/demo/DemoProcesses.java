@@ -1,12 +1,11 @@
 package io.ec2cluster.internal.demo;
 
-import io.ec2cluster.host.ServerKill;
-import java.util.Set;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
+import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.internal.os.host.LogTail;
 import io.ec2cluster.internal.os.process.Proc;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**

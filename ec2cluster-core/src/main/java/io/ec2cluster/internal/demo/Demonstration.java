@@ -26,6 +26,9 @@ public final class Demonstration {
   /** Shorter than the 30 seconds that the command line gives an interrupted operation. */
   private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(15);
 
+  /** Nothing presses otherwise, and on a busy machine the files take long to delete. */
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
+
   private final OperationContext context;
   private final DemoPlay play;
   private final DemoOptions options;
@@ -119,7 +122,7 @@ public final class Demonstration {
   }
 
   private void stop(DemoCluster cluster) {
-    clear(cluster).ifPresent(Demonstration::raise);
+    clear(cluster, STOP_TIMEOUT).ifPresent(Demonstration::raise);
     print("stopped the servers and removed " + cluster.directory());
   }
 
@@ -207,7 +210,7 @@ public final class Demonstration {
       return;
     }
     print("stopping the servers");
-    Optional<Throwable> left = clear(cluster);
+    Optional<Throwable> left = clear(cluster, interrupted ? CLEAN_UP_TIMEOUT : STOP_TIMEOUT);
     left.ifPresent(failure::addSuppressed);
     String state =
         left.map(why -> "not everything could be removed: " + why.getMessage())
@@ -223,8 +226,8 @@ public final class Demonstration {
   }
 
   /** Stops and removes everything. An interruption does not stop this. */
-  private Optional<Throwable> clear(DemoCluster cluster) {
-    return new UninterruptedWork(CLEAN_UP_TIMEOUT).run(() -> stopAndRemove(cluster));
+  private Optional<Throwable> clear(DemoCluster cluster, Duration timeout) {
+    return new UninterruptedWork(timeout).run(() -> stopAndRemove(cluster));
   }
 
   /** Stops the other nodes even if one cannot be stopped; in that case the files are kept. */

@@ -39,10 +39,14 @@ final class NodeFiles {
   static String application(Path localDirectory) {
     return YamlWriter.text(
         ImmutableMap.of(
-            "cluster", DemoCluster.NAME,
-            "cloud", "local",
-            "local-dir", localDirectory.toString(),
-            "dns", names()),
+            "cluster",
+            DemoCluster.NAME,
+            "cloud",
+            "local",
+            "local-dir",
+            localDirectory.toString(),
+            "dns",
+            names()),
         YAMLGenerator.Feature.MINIMIZE_QUOTES,
         Object::toString);
   }

@@ -1,8 +1,8 @@
 package io.ec2cluster.internal.demo;
 
-import java.util.Set;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Service;
+import java.util.Set;
 import java.util.function.Function;
 
 /**

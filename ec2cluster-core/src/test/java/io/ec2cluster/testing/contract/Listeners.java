@@ -37,7 +37,8 @@ record Listeners(int port, List<Listeners.Socket> sockets) {
   }
 
   Listeners without(Listeners others) {
-    return new Listeners(port, sockets.stream().filter(one -> !others.sockets.contains(one)).toList());
+    return new Listeners(
+        port, sockets.stream().filter(one -> !others.sockets.contains(one)).toList());
   }
 
   /** Those that a client of this IPv4 address reaches. */

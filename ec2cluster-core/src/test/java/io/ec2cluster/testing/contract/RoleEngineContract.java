@@ -3,14 +3,13 @@ package io.ec2cluster.testing.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.ec2cluster.internal.primary.candidates.MissingMethod;
-import io.ec2cluster.spi.Standing;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.internal.os.fake.FakeCommands;
+import io.ec2cluster.internal.primary.candidates.MissingMethod;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Command;
@@ -21,6 +20,7 @@ import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Probe.Running;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.testing.FakeOperationContext;
 import java.io.File;
@@ -47,7 +47,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * told to, can be told twice, ends in the same state whichever step it died at or failed in,
  * reports its failures in messages, and stops for certain. One with a {@link
  * EngineNode#killCommand} offers failover, so it also has to report its role, die of that command,
- * and distinguish a crash from a stop. A method that needs another has to have it. Extend it with a node on which the engine can really run.
+ * and distinguish a crash from a stop. A method that needs another has to have it. Extend it with a
+ * node on which the engine can really run.
  */
 public abstract class RoleEngineContract extends EngineModuleContract {
   private static final Duration LONGEST_KILL = Duration.ofSeconds(20);
@@ -271,7 +272,8 @@ public abstract class RoleEngineContract extends EngineModuleContract {
 
     assertThat(node().standing().position())
         .as("the final position, from standing() after stop()")
-        .hasValueSatisfying(last -> assertThat(last).isGreaterThanOrEqualTo(running.position().orElseThrow()));
+        .hasValueSatisfying(
+            last -> assertThat(last).isGreaterThanOrEqualTo(running.position().orElseThrow()));
   }
 
   private String ownAddress() {

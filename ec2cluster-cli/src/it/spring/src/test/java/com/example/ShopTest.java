@@ -20,7 +20,7 @@ class ShopTest {
   @DynamicPropertySource
   static void useTheCluster(DynamicPropertyRegistry properties) {
     properties.add("spring.datasource.url", cluster::jdbcUrl);
-    properties.add("shop.cluster-file", cluster::configuration);
+    properties.add("shop.cluster-file", () -> cluster.configuration().toString());
   }
 
   @Test

@@ -3,10 +3,10 @@ package io.ec2cluster.internal.health.doctor;
 import io.ec2cluster.doctor.Finding;
 import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.internal.primary.candidates.MissingMethod;
+import io.ec2cluster.internal.primary.steps.PoolMembers;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
-import io.ec2cluster.internal.primary.steps.PoolMembers;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Standing;
@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 
 /** Whether a user's own engine has only half of something. Ours pass the contract test. */
 public final class EngineMethodsInspection {
-  private static final String FIX = "see the table of methods in the manual's 'An engine of your own'";
+  private static final String FIX =
+      "see the table of methods in the manual's 'An engine of your own'";
 
   private EngineMethodsInspection() {}
 

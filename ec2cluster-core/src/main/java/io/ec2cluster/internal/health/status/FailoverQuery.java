@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.health.status;
 
-import io.ec2cluster.internal.primary.candidates.MissingMethod;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
@@ -8,6 +7,7 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.os.text.RefusedLogin;
 import io.ec2cluster.internal.os.text.Sizes;
 import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.candidates.MissingMethod;
 import io.ec2cluster.internal.primary.candidates.TakeoverEligibility;
 import io.ec2cluster.internal.primary.candidates.TakeoverEligibility.Roster;
 import io.ec2cluster.internal.primary.failover.AgentClient;

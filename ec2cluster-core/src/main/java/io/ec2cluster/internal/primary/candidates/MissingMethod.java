@@ -1,7 +1,7 @@
 package io.ec2cluster.internal.primary.candidates;
 
-import java.lang.reflect.Method;
 import io.ec2cluster.spi.EngineNode;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

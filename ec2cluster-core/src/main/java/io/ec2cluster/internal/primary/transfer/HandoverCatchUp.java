@@ -96,7 +96,8 @@ record HandoverCatchUp(EngineNode node, Duration deadline, boolean required) {
       step.progress(
           limit.words(
               "waiting for %s, which is %s behind"
-                  .formatted(replica.instanceId(), inBytes ? Sizes.text(behind) : behind + " changes")));
+                  .formatted(
+                      replica.instanceId(), inBytes ? Sizes.text(behind) : behind + " changes")));
       step.time().sleep(PAUSE);
     }
     return Duration.ZERO;

@@ -102,7 +102,6 @@ class EngineMethodsInspectionTest {
     public List<Step> stop() {
       return List.of();
     }
-
   }
 
   private static final class Whole extends Plain {
@@ -114,7 +113,14 @@ class EngineMethodsInspectionTest {
 
     @Override
     public Standing standing() {
-      return new Standing(Standing.Answer.YES, Optional.of(Role.PRIMARY), Optional.empty(), Optional.of(Position.counted(0, 1, "")), Optional.empty(), Optional.empty(), "");
+      return new Standing(
+          Standing.Answer.YES,
+          Optional.of(Role.PRIMARY),
+          Optional.empty(),
+          Optional.of(Position.counted(0, 1, "")),
+          Optional.empty(),
+          Optional.empty(),
+          "");
     }
 
     @Override
@@ -136,6 +142,5 @@ class EngineMethodsInspectionTest {
     public boolean hasCrashed() {
       return false;
     }
-
   }
 }

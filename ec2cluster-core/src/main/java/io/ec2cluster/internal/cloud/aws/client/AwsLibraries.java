@@ -120,9 +120,9 @@ public final class AwsLibraries {
     Optional<String> missing = ownerOfMissingClass(failure).filter(id -> version(id).isEmpty());
     if (missing.isPresent()) {
       return Optional.of(
-          ("AWS is asked, and its library software.amazon.awssdk:%s is not on the class path. Take"
-                  + " it out of the <exclusions> of ec2cluster's artifacts, add it as a"
-                  + " <dependency>, or set cloud: local")
+          ("AWS is asked, and its library software.amazon.awssdk:%s is not on the class path. Add"
+                  + " it as a <dependency>, replace ec2cluster-elections by ec2cluster-core, take it"
+                  + " out of your <exclusions>, or set cloud: local")
               .formatted(missing.get()));
     }
     String cause = Throwables.getRootCause(failure).toString();
