@@ -70,6 +70,7 @@ class OwnEngineFailoverIT {
     tool.close();
     for (int number : NODES) {
       kill(number);
+      kill(node(number).resolve("data.new"));
     }
   }
 
@@ -178,7 +179,10 @@ class OwnEngineFailoverIT {
   }
 
   private int kill(int number) throws IOException, InterruptedException {
-    Path data = node(number).resolve("data");
+    return kill(node(number).resolve("data"));
+  }
+
+  private static int kill(Path data) throws IOException, InterruptedException {
     return new ProcessBuilder(ServerKill.command(data, List.of("mariadbd", "redis-server")))
         .start()
         .waitFor();

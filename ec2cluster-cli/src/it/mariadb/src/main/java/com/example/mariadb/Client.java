@@ -53,7 +53,7 @@ record Client(OperationContext context, MariaDbSettings settings) {
     CommandResult result = run(command);
     if (!result.succeeded()) {
       throw new EnvironmentException(
-          "%s has failed: %s. See error.log in %s"
+          "%s has failed: %s. See %s*/error.log"
               .formatted(
                   command.arguments().getFirst(), result.lastWords(1), settings.dataDirectory()));
     }

@@ -13,7 +13,7 @@ import java.util.*;
 import java.util.function.Supplier;
 
 /** MariaDB on this node. A replica is a server with read_only. */
-record MariaDbNode(Server server, Client client) implements EngineNode {
+record MariaDbNode(Server server, Client programs) implements EngineNode {
   @Override
   public int port() {
     return server.settings().port();
@@ -42,7 +42,7 @@ record MariaDbNode(Server server, Client client) implements EngineNode {
     return List.of(
         Step.named(role == Role.PRIMARY ? "create the data" : "copy the primary")
             .doneIf(() -> Files.exists(server.folder()))
-            .action(Action.io(step -> new NewData(server, client).make(assignment.get(), step))));
+            .action(Action.io(step -> new NewData(server, programs).make(assignment.get(), step))));
   }
 
   @Override
@@ -51,7 +51,7 @@ record MariaDbNode(Server server, Client client) implements EngineNode {
         Step.named("start MariaDB")
             .description("Start MariaDB in " + server.folder() + " as a " + role.label())
             .doneIf(() -> probe().running() == Running.YES)
-            .action(step -> server.start(client, step, "--read-only=" + (role == Role.REPLICA)));
+            .action(step -> server.start(programs, step, "--read-only=" + (role == Role.REPLICA)));
     return role == Role.PRIMARY
         ? List.of(noting(role), start)
         : List.of(noting(role), start, following(assignment));
@@ -63,14 +63,14 @@ record MariaDbNode(Server server, Client client) implements EngineNode {
         .action(step -> {
           String host = assignment.get().primary().address();
           sql("STOP SLAVE");
-          requireContained(Replication.require(client, client.to(server)).applied(), host);
+          requireContained(Replication.require(programs, programs.to(server)).applied(), host);
           sql(
               """
               SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos;
               CHANGE MASTER TO MASTER_HOST = '%s', MASTER_PORT = %d, MASTER_USER = '%s',
                 MASTER_PASSWORD = %s, MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1;
               START SLAVE"""
-                  .formatted(host, port(), Client.USER, client.quotedPassword()));
+                  .formatted(host, port(), Client.USER, programs.quotedPassword()));
         });
   }
 
@@ -87,7 +87,7 @@ record MariaDbNode(Server server, Client client) implements EngineNode {
   }
 
   private boolean isContained(Gtid last, String primary) {
-    return last.isIn(Replication.require(client, client.to(primary)).get("state"));
+    return last.isIn(Replication.require(programs, programs.to(primary)).get("state"));
   }
 
   @Override
@@ -148,7 +148,9 @@ record MariaDbNode(Server server, Client client) implements EngineNode {
   @Override
   public List<Step> stop() {
     return List.of(
-        Step.named("stop MariaDB").doneIf(() -> server.process().isEmpty()).action(server::stop));
+        Step.named("stop MariaDB")
+            .doneIf(() -> server.process().isEmpty())
+            .action(step -> server.stop(programs, step)));
   }
 
   @Override
@@ -178,7 +180,7 @@ record MariaDbNode(Server server, Client client) implements EngineNode {
 
   @Override
   public Standing standingOf(Member member) {
-    return Standing.of(Replication.ask(client, client.to(member.host())).map(Replication::standing));
+    return Standing.of(Replication.ask(programs, programs.to(member.host())).map(Replication::standing));
   }
 
   /** The primary knows only who they are, ID@ADDRESS, so each is asked how far it is. */
@@ -188,7 +190,7 @@ record MariaDbNode(Server server, Client client) implements EngineNode {
     List<Follower> followers = new ArrayList<>();
     for (Map<String, String> row : sql("SHOW SLAVE HOSTS")) {
       String[] name = row.get("Host").split("@");
-      Replication.ask(client, client.to(name[name.length - 1]))
+      Replication.ask(programs, programs.to(name[name.length - 1]))
           .answer()
           .map(replica -> OptionalLong.of(replica.lacks(logs)))
           .map(lag -> new Follower(name[0], true, "replicating", false, lag, Optional.empty()))
@@ -209,10 +211,10 @@ record MariaDbNode(Server server, Client client) implements EngineNode {
   }
 
   private Reply<Replication> own() {
-    return Replication.ask(client, client.to(server));
+    return Replication.ask(programs, programs.to(server));
   }
 
   private List<Map<String, String>> sql(String statements) {
-    return client.require(client.to(server), statements);
+    return programs.require(programs.to(server), statements);
   }
 }

@@ -20,7 +20,7 @@ record NewData(Server server, Client client) {
               .formatted(server.folder()));
     }
     Server draft = new Server(server.context(), server.settings(), Path.of(server.folder() + ".new"));
-    draft.stop(step);
+    draft.stop(client, step);
     OwnedFiles.deleteTree(draft.folder());
     draft.create(client);
     draft.start(client, step, "--skip-networking");
@@ -31,7 +31,7 @@ record NewData(Server server, Client client) {
         copy(assignment.primary().address(), draft);
       }
     } finally {
-      draft.stop(step);
+      draft.stop(client, step);
     }
     draft.note(assignment.role());
     OwnedFiles.rename(draft.folder(), server.folder());
@@ -59,7 +59,9 @@ record NewData(Server server, Client client) {
             "sh", "-c", "exec mariadb \"$@\" <\"$0\"", dump.toString(), "--no-defaults",
             "--socket=" + draft.socket(), "--init-command=SET sql_log_bin = 0");
     client.require(Command.of(loading).within(COPY_LIMIT));
-    client.require(client.to(draft), "RESET MASTER; SET GLOBAL gtid_binlog_state = @@gtid_slave_pos");
+    String last =
+        client.require(client.to(draft), "SELECT @@gtid_slave_pos AS last").getFirst().get("last");
+    client.require(client.to(draft), "RESET MASTER; SET GLOBAL gtid_binlog_state = '" + last + "'");
     OwnedFiles.delete(dump);
   }
 }

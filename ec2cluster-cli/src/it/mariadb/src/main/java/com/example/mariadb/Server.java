@@ -69,11 +69,13 @@ record Server(OperationContext context, MariaDbSettings settings, Path folder) {
     Collections.addAll(words, "--log-error=error.log", "--skip-name-resolve");
     Collections.addAll(words, "--log-bin=binlog", "--relay-log=relay", "--log-slave-updates");
     Collections.addAll(words, "--sync-binlog=1", "--gtid-strict-mode", "--skip-slave-start");
-    Collections.addAll(words, "--shutdown-wait-for-slaves", "--server-id=" + (id & 0xffffffffL));
+    words.add("--server-id=" + Integer.toUnsignedString(id));
     words.add("--report-host=" + context.cloud().metadata().instanceId() + "@" + address);
     Collections.addAll(words, more);
     if (process().isEmpty()) {
       client.require(Command.of(words));
+      // While one program turns into the next, the process has no arguments.
+      step.time().sleep(Duration.ofMillis(300));
     }
     step.await(
         "MariaDB to answer",
@@ -82,8 +84,12 @@ record Server(OperationContext context, MariaDbSettings settings, Path folder) {
     client.require(client.to(this), "DO 1");
   }
 
-  void stop(StepContext step) throws InterruptedException {
-    process().ifPresent(ProcessHandle::destroy);
+  /** The statement lets the replicas get everything first. A signal also reaches a busy server. */
+  void stop(Client client, StepContext step) throws InterruptedException {
+    if (process().isPresent()
+        && client.ask(client.to(this), "SHUTDOWN WAIT FOR ALL SLAVES").answer().isEmpty()) {
+      process().ifPresent(ProcessHandle::destroy);
+    }
     step.await("MariaDB to stop", PATIENCE, () -> process().isEmpty());
   }
 
