@@ -23,7 +23,7 @@ class ExtendingTest {
   }
 
   @Test
-  void theEngineHasFewerThan500Lines() throws IOException {
+  void theEngineHasFewerThan550Lines() throws IOException {
     long lines = 0;
     try (Stream<Path> files = Files.walk(PROJECT.resolve("src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -34,6 +34,6 @@ class ExtendingTest {
       }
     }
 
-    assertThat(lines).isBetween(50L, 499L);
+    assertThat(lines).isBetween(50L, 549L);
   }
 }

@@ -17,7 +17,8 @@ class ReservedIdsTest {
   @Test
   void theDocumentListsThemAll() throws IOException {
     String text = Files.readString(DOCUMENT);
-    String list = text.substring(text.lastIndexOf(LAST_WORDS_BEFORE));
+    String list =
+        text.substring(text.lastIndexOf(LAST_WORDS_BEFORE)).replaceFirst("(?s)\n#.*", "");
 
     assertThat(CODE.matcher(list).results().map(MatchResult::group))
         .containsExactlyInAnyOrderElementsOf(
