@@ -17,8 +17,7 @@ class ReservedIdsTest {
   @Test
   void theDocumentListsThemAll() throws IOException {
     String text = Files.readString(DOCUMENT);
-    String list =
-        text.substring(text.lastIndexOf(LAST_WORDS_BEFORE)).replaceFirst("(?s)\n#.*", "");
+    String list = text.substring(text.lastIndexOf(LAST_WORDS_BEFORE)).replaceFirst("(?s)\n#.*", "");
 
     assertThat(CODE.matcher(list).results().map(MatchResult::group))
         .containsExactlyInAnyOrderElementsOf(

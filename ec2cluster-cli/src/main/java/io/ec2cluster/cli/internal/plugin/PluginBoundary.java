@@ -3,6 +3,7 @@ package io.ec2cluster.cli.internal.plugin;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.doctor.Inspection;
+import io.ec2cluster.internal.primary.candidates.MissingMethod;
 import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Change;
@@ -52,7 +53,8 @@ final class PluginBoundary {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (self, method, arguments) -> around(call(target, method, arguments)));
+            new MissingMethod.Wrapping(
+                target, (self, method, arguments) -> around(call(target, method, arguments))));
     return type.cast(proxy);
   }
 

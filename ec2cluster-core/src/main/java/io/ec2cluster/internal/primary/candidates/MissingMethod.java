@@ -1,7 +1,9 @@
 package io.ec2cluster.internal.primary.candidates;
 
 import io.ec2cluster.spi.EngineNode;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,6 +46,14 @@ public record MissingMethod(String beside, String name, String consequence) {
           new MissingMethod("awaitsDisk", "standing", "a stalled disk is never noticed"),
           new MissingMethod("hasDiskError", "standing", "a failed disk is never noticed"));
 
+  /** The handler of a proxy around an engine's object, as plug-ins get. A proxy has all methods. */
+  public record Wrapping(Object target, InvocationHandler calls) implements InvocationHandler {
+    @Override
+    public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+      return calls.invoke(proxy, method, arguments);
+    }
+  }
+
   /** All that a node lacks. Asks no server. */
   public static List<MissingMethod> in(EngineNode node) {
     Set<String> own = overridden(node);
@@ -67,8 +77,13 @@ public record MissingMethod(String beside, String name, String consequence) {
   }
 
   private static boolean isOverridden(EngineNode node, Method method) {
+    Object own =
+        Proxy.isProxyClass(node.getClass())
+                && Proxy.getInvocationHandler(node) instanceof Wrapping wrapping
+            ? wrapping.target()
+            : node;
     try {
-      return !node.getClass()
+      return !own.getClass()
           .getMethod(method.getName(), method.getParameterTypes())
           .getDeclaringClass()
           .equals(EngineNode.class);

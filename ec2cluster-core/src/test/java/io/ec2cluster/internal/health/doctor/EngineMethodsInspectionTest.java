@@ -3,6 +3,7 @@ package io.ec2cluster.internal.health.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.doctor.Finding;
+import io.ec2cluster.internal.primary.candidates.MissingMethod;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
@@ -13,6 +14,7 @@ import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -43,6 +45,16 @@ class EngineMethodsInspectionTest {
     assertThat(look(half).verdict()).isEqualTo(Finding.Verdict.PROBLEM);
     assertThat(look(half).found())
         .contains("lacks followers()", "lacks standingOf()", "lacks hasCrashed()");
+    assertThat(look(asPlugIn(half))).isEqualTo(look(half));
+  }
+
+  private static EngineNode asPlugIn(EngineNode node) {
+    return (EngineNode)
+        Proxy.newProxyInstance(
+            EngineNode.class.getClassLoader(),
+            new Class<?>[] {EngineNode.class},
+            new MissingMethod.Wrapping(
+                node, (self, method, arguments) -> method.invoke(node, arguments)));
   }
 
   @Test
