@@ -12,7 +12,7 @@
   <description>Roles, records, names, metadata, plans and the two back ends: what every engine stands on</description>
 
   <properties>
-    <automatic.module.name>io.ec2cluster.core</automatic.module.name>
+    <module.name>io.ec2cluster.core</module.name>
     <!-- No other module is built beside this one, and its integration tests wait half of the time. -->
     <test.forks>2</test.forks>
     <it.forks>3</it.forks>
@@ -20,8 +20,13 @@
   </properties>
 
   <dependencies>
-    <!-- The exclusions remove nothing: route53 brings the same libraries, one level deeper. Maven takes the nearest
-         version, so an application's own client keeps all of its SDK, instead of a mixture that fails. -->
+    <!-- The exclusions remove nothing: the first client brings the same libraries, one level deeper, and
+         ec2cluster-elections keeps it for that. Maven takes the nearest version,
+         so an application's own client keeps all of its SDK, instead of a mixture that fails. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>secretsmanager</artifactId>
+    </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>route53</artifactId>
@@ -43,10 +48,6 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>ssm</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>secretsmanager</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
@@ -207,6 +208,16 @@
                 <exclude>**/*Test$*.class</exclude>
               </excludes>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>module-info</id>
+            <phase>package</phase>
           </execution>
         </executions>
       </plugin>

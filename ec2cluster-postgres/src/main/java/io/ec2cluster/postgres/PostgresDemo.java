@@ -11,6 +11,7 @@ import io.ec2cluster.postgres.internal.server.PostgresPackages;
 import io.ec2cluster.postgres.internal.server.ProgramSearch;
 import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -51,6 +52,11 @@ final class PostgresDemo implements DemoEngine {
     Path data = PostgresDemoServers.dataDirectory(node);
     new ImmediateShutdown(context, data).stop();
     new ImmediateShutdown(context, Proc.deleted(data)).stop();
+  }
+
+  @Override
+  public Set<String> companions() {
+    return Set.of("pgbouncer", "pgbackrest");
   }
 
   /** PostgreSQL refuses to run as root. */

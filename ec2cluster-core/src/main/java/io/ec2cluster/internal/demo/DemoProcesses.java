@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.Time;
+import io.ec2cluster.host.ServerKill;
 import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.internal.os.host.LogTail;
 import io.ec2cluster.internal.os.process.Proc;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -93,6 +95,18 @@ final class DemoProcesses {
     // A watchdog outlives its agent, and would kill the servers of the next demo in this directory.
     // Its arguments are the write lease, which may be in /run, and then the state directory.
     kill(List.of(NodeFile.WRITE_LEASE.extension() + "\0" + cluster.directory() + "/"));
+  }
+
+  /** Kills the processes of these programs whose arguments name a file of the demo. */
+  void killCompanions(Set<String> programs) throws InterruptedException {
+    ServerKill.killAll(
+        () ->
+            Proc.pids().stream()
+                .filter(pid -> programs.contains(Proc.read(pid, "comm").strip()))
+                .filter(pid -> Proc.read(pid, "cmdline").contains(cluster.directory() + "/"))
+                .toList(),
+        "the demo in " + cluster.directory(),
+        time);
   }
 
   private static Path log(DemoNode node) {

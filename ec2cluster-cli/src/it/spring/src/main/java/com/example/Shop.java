@@ -1,26 +1,26 @@
 package com.example;
 
-import org.springframework.boot.*;
+import io.ec2cluster.Ec2Cluster;
+import io.ec2cluster.api.Election;
+import java.nio.file.Path;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
-import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.core.JdbcTemplate;
 
 @SpringBootApplication
 public class Shop {
   @Bean
-  CommandLineRunner orders(JdbcTemplate sql) {
-    return args -> {
-      sql.execute("create table if not exists orders (id bigint primary key)");
-      for (long id = System.currentTimeMillis(); ; Thread.sleep(100)) {
-        try {
-          sql.update("insert into orders values (?) on conflict do nothing", id);
-          System.out.println("stored " + id++);
-        } catch (DataAccessException failed) {
-          System.out.println("trying again: " + failed.getMessage());
-        }
-      }
-    };
+  Ec2Cluster cluster(@Value("${shop.cluster-file}") String file) {
+    return Ec2Cluster.builder().configuration(Path.of(file)).build();
+  }
+
+  @Bean
+  Election billing(Ec2Cluster cluster) {
+    return cluster.election("billing")
+        .onGained(term -> System.out.println("start billing"))
+        .onLost(() -> System.out.println("stop billing"))
+        .start();
   }
 
   public static void main(String[] args) {

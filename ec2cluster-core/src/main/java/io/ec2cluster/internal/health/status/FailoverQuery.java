@@ -7,6 +7,7 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.os.text.RefusedLogin;
 import io.ec2cluster.internal.os.text.Sizes;
 import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.candidates.MissingMethod;
 import io.ec2cluster.internal.primary.candidates.TakeoverEligibility;
 import io.ec2cluster.internal.primary.candidates.TakeoverEligibility.Roster;
 import io.ec2cluster.internal.primary.failover.AgentClient;
@@ -238,8 +239,14 @@ final class FailoverQuery {
             .or(() ->
                 heartbeat.candidates().contains(row.node())
                     ? Optional.empty()
-                    : Optional.of("the primary's agent has not listed it as a candidate yet"));
+                    : Optional.of(whyNotListed()));
     return new FailoverReport.Member(row.node(), why.isEmpty(), why);
+  }
+
+  private String whyNotListed() {
+    return MissingMethod.forCandidates(facts.node())
+        .map(MissingMethod::text)
+        .orElse("the primary's agent has not listed it as a candidate yet");
   }
 
   private Optional<String> absence(Member member) {

@@ -28,7 +28,7 @@ public final class AwsLibraries {
   private static final String NEEDED = "software/amazon/awssdk/awscore/retry/AwsRetryStrategy";
 
   /** Every client brings what all of them share; this one is always needed. */
-  private static final String FIRST = "route53";
+  private static final String FIRST = "dynamodb";
 
   /** The version of our build, because the compiler copies a constant (JLS 13.1). */
   private static final String EXPECTED = VersionInfo.SDK_VERSION;
@@ -46,8 +46,8 @@ public final class AwsLibraries {
           "aws-json-protocol",
           "aws-query-protocol",
           "aws-xml-protocol",
+          "route53",
           FIRST,
-          "dynamodb",
           "ec2",
           "s3",
           "secretsmanager",
@@ -120,9 +120,9 @@ public final class AwsLibraries {
     Optional<String> missing = ownerOfMissingClass(failure).filter(id -> version(id).isEmpty());
     if (missing.isPresent()) {
       return Optional.of(
-          ("AWS is asked, and its library software.amazon.awssdk:%s is not on the class path. Take"
-                  + " it out of the <exclusions> of ec2cluster's artifacts, add it as a"
-                  + " <dependency>, or set cloud: local")
+          ("AWS is asked, and its library software.amazon.awssdk:%s is not on the class path. Add"
+                  + " it as a <dependency>, replace ec2cluster-elections by ec2cluster-core, take it"
+                  + " out of your <exclusions>, or set cloud: local")
               .formatted(missing.get()));
     }
     String cause = Throwables.getRootCause(failure).toString();
