@@ -97,6 +97,7 @@ final class CommandTree {
     branches.add(AgentCommand.branch(core));
     branches.addAll(coordinationCommands());
     branches.addAll(engineCommands("migrate", RoleEngine.class));
+    branches.addAll(engineCommands("standby", RoleEngine.class));
     branches.addAll(engineCommands("certificates", EngineModule.class));
     DemoCommand.branch(core).ifPresent(branches::add);
     branches.add(new LazyCommand(COMPLETION, COMPLETION_SUMMARY, this::completionCommand));

@@ -31,7 +31,8 @@ final class HelpText {
               "pool",
               "leave",
               "migrate")
-          .putAll("Back up and recover", "backup", "restore", "promote", "rejoin", "lease")
+          .putAll(
+              "Back up and recover", "backup", "restore", "promote", "rejoin", "standby", "lease")
           .putAll("Free disk space", "data", "volumes")
           .putAll("For a stack's scripts", "node")
           .putAll(ENGINES, "rds", "etcd", "elb", "postgres", "redis", "script")

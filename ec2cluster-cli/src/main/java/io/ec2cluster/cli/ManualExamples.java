@@ -112,6 +112,10 @@ final class ManualExamples {
               "certificates",
               of("ec2cluster certificates authority", "Print what clients should trust."))
           .putAll(
+              "standby",
+              of("ec2cluster standby promote", "Replace the source, after 'leave --last' there."),
+              of("ec2cluster standby start", "Let the replaced cluster follow the new one."))
+          .putAll(
               "migrate",
               of(
                   "ec2cluster migrate start --from postgresql://admin@old/shop --password-file pw",

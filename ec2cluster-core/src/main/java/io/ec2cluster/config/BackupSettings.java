@@ -3,6 +3,7 @@ package io.ec2cluster.config;
 import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.internal.os.text.SafeText;
+import io.ec2cluster.internal.settings.RepositoryLocation;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -25,18 +26,15 @@ public record BackupSettings(
         Optional<String> at,
     @Setting("how often an agent proves that the backups restore, such as 7d; unset: never")
         Optional<Duration> verifyEvery) {
-  private static final Pattern LOCATION =
-      Pattern.compile("(s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]|(?=/))(/(?!\\.+(/|$))[\\w.=+@-]+)*+");
 
   private static final Pattern OPTION = Pattern.compile("[a-z][a-z0-9-]*");
   private static final Pattern TIME_OF_DAY = Pattern.compile("([01]?[0-9]|2[0-3]):[0-5][0-9]");
   private static final long DAY = Duration.ofDays(1).toSeconds();
-  private static final int LONGEST_LOCATION = 500;
 
   /** Drops a slash at the end of a location, and refuses what is no location. */
   public BackupSettings {
-    to = to.map(text -> location("to", text));
-    from = from.map(text -> location("from", text));
+    to = to.map(text -> RepositoryLocation.require("to", text));
+    from = from.map(text -> RepositoryLocation.require("from", text));
     options = ImmutableMap.copyOf(options);
     secretOptions = ImmutableMap.copyOf(secretOptions);
     if (from.isPresent() && (to.isEmpty() || to.equals(from))) {
@@ -86,19 +84,6 @@ public record BackupSettings(
         Map.of(),
         Optional.empty(),
         Optional.empty());
-  }
-
-  static String location(String key, String text) {
-    String bare = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
-    if (bare.length() > LONGEST_LOCATION || !LOCATION.matcher(bare).matches()) {
-      throw new InvalidSettingException(
-          key,
-          "found "
-              + SafeText.of(text)
-              + ", expected s3://BUCKET/PREFIX or an absolute path, of at most 500 letters, digits"
-              + " and _.=+@-");
-    }
-    return bare;
   }
 
   private static void check(String key, String name, String value) {

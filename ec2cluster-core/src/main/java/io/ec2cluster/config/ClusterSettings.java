@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.internal.os.text.KebabCase;
 import io.ec2cluster.internal.os.text.SafeText;
+import io.ec2cluster.internal.settings.RepositoryLocation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -105,7 +106,7 @@ public record ClusterSettings(
     checkPace(agent, cloud);
     checkFailover(failover, failoverAfter, coordination);
     checkStrict(synchronous, dns);
-    clusterConfig = clusterConfig.map(text -> BackupSettings.location("cluster-config", text));
+    clusterConfig = clusterConfig.map(text -> RepositoryLocation.require("cluster-config", text));
     checkShared(clusterConfig, clusterConfigInitial, engine, coordination, backup);
     if (failover == FailoverPolicy.AUTOMATIC) {
       rejoin = RejoinPolicy.AUTOMATIC;

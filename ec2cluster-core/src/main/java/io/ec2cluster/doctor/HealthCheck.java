@@ -133,6 +133,17 @@ public enum HealthCheck {
   BACKUP_GAP(Severity.WARNING, "see 'ec2cluster backup list'"),
   /** A restore cannot run beside the present data, for lack of room or because of tablespaces. */
   RESTORE_LIMITED(Severity.WARNING, "remove that cause, or plan to restore on a node without data"),
+  /** A standby cluster lags by more than it may, or cannot follow its source. */
+  STANDBY_BEHIND(Severity.PROBLEM, "read its server's log, and run 'ec2cluster standby start'"),
+
+  /** A standby cluster should stream, and only reads its source's archive. */
+  STANDBY_NOT_STREAMING(
+      Severity.WARNING,
+      "if that lasts, check the network and that both clusters have the same password"),
+
+  /** The promotion of a standby cluster was cut off, or has left no mark at its source. */
+  STANDBY_UNFINISHED(Severity.PROBLEM, "run the same 'ec2cluster standby' command again"),
+
   /** A load balancer has fewer instances in service than its floor. */
   BELOW_FLOOR(Severity.PROBLEM, "repair or add instances"),
   /** An instance fails its load balancer's check, or most of its requests. */

@@ -26,6 +26,9 @@ import io.ec2cluster.postgres.internal.replication.PrimarySession;
 import io.ec2cluster.postgres.internal.replication.SlotPruning;
 import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.standby.StandbyNode;
+import io.ec2cluster.postgres.internal.standby.StandbyOperations;
+import io.ec2cluster.postgres.internal.standby.StandbySource;
 import io.ec2cluster.postgres.internal.steps.PasswordRefresh;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Change;
@@ -43,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -97,7 +101,10 @@ public final class PostgresEngine implements RoleEngine {
                 "Drop the replication slots of members that are gone",
                 SlotsPruneOptions.class,
                 this::pruneSlots));
-    return Stream.concat(own.stream(), MigrationOperations.all(this::server).stream()).toList();
+    return Stream.of(
+            own, MigrationOperations.all(this::server), StandbyOperations.all(this, this::server))
+        .<Operation<?>>flatMap(List::stream)
+        .toList();
   }
 
   private Server server(OperationContext context) {
@@ -145,6 +152,7 @@ public final class PostgresEngine implements RoleEngine {
   @Override
   public void check(ClusterSettings cluster, Record own, Consumer<Template> templates) {
     PostgresSettings settings = (PostgresSettings) own;
+    settings.standby().ifPresent(source -> StandbySource.check(cluster, source));
     // Only the node that founds the cluster needs the primary's file.
     Stream.of(
             settings.recoveryTemplatePrimary().filter(Files::exists),
@@ -178,7 +186,12 @@ public final class PostgresEngine implements RoleEngine {
 
   @Override
   public Optional<Backups> backups(OperationContext context) {
-    return Optional.of(new PostgresBackups(Suppliers.memoize(() -> server(context))));
+    Supplier<Server> server = Suppliers.memoize(() -> server(context));
+    // A standby cluster archives nothing, and takes no backups.
+    boolean standby =
+        context.settings(PostgresSettings.class).standby().isPresent()
+            && new StandbyNode(server.get()).follows();
+    return standby ? Optional.empty() : Optional.of(new PostgresBackups(server));
   }
 
   @Override

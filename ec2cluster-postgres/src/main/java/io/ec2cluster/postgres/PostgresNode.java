@@ -8,6 +8,7 @@ import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.os.password.PasswordRotations;
 import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.primary.admission.Site;
 import io.ec2cluster.postgres.internal.access.DeclaredRoles;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
@@ -42,6 +43,10 @@ import io.ec2cluster.postgres.internal.server.LayoutFinder;
 import io.ec2cluster.postgres.internal.server.ReplicaSessions;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerSettingsDryRun;
+import io.ec2cluster.postgres.internal.standby.StandbyNode;
+import io.ec2cluster.postgres.internal.standby.StandbySignal;
+import io.ec2cluster.postgres.internal.standby.StandbySource;
+import io.ec2cluster.postgres.internal.steps.BootGuardSteps;
 import io.ec2cluster.postgres.internal.steps.FollowPrimary;
 import io.ec2cluster.postgres.internal.steps.PrimaryPreparation;
 import io.ec2cluster.postgres.internal.steps.Promotion;
@@ -49,6 +54,7 @@ import io.ec2cluster.postgres.internal.steps.Rejoin;
 import io.ec2cluster.postgres.internal.steps.Reload;
 import io.ec2cluster.postgres.internal.steps.ReplicaPreparation;
 import io.ec2cluster.postgres.internal.steps.SettingsRollback;
+import io.ec2cluster.postgres.internal.steps.SettingsSteps;
 import io.ec2cluster.postgres.internal.steps.StartSteps;
 import io.ec2cluster.postgres.internal.steps.StopSteps;
 import io.ec2cluster.postgres.internal.steps.StopStreaming;
@@ -64,6 +70,7 @@ import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.ManagedPooler;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Pooler;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Rejoining;
@@ -82,13 +89,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** PostgreSQL on this node. Its layout is found once, when it is first needed. */
-final class PostgresNode implements EngineNode {
+final class PostgresNode implements EngineNode, Site {
   private static final Duration DETACH_TIMEOUT = Duration.ofMinutes(1);
 
   private final PostgresSettings settings;
   private final Supplier<Server> server;
   private final Supplier<ReplicationStatusReader> standings;
   private final Supplier<ServerProbe> probes;
+  private final Supplier<StandbyNode> standby;
 
   /** Whether this operation makes a replica of a node without data. */
   private volatile boolean copies;
@@ -100,6 +108,7 @@ final class PostgresNode implements EngineNode {
     this.server = Suppliers.memoize(() -> server(context, settings, machine));
     this.standings = Suppliers.memoize(() -> new ReplicationStatusReader(server.get()));
     this.probes = Suppliers.memoize(() -> new ServerProbe(server.get()));
+    this.standby = Suppliers.memoize(() -> new StandbyNode(server.get()));
   }
 
   /** Makes the server of this node and finds its layout now. */
@@ -137,7 +146,8 @@ final class PostgresNode implements EngineNode {
     if (new DebianDefaultCluster(server.get()).isUntouched(control)) {
       return defaultCluster(data);
     }
-    Role madeFor = data.preparedRole();
+    boolean follows = isStandby();
+    Role madeFor = follows ? Role.PRIMARY : data.preparedRole();
     return new NodeData(
         NodeData.Kind.PRESENT,
         Optional.of(control.systemIdentifier()),
@@ -148,8 +158,8 @@ final class PostgresNode implements EngineNode {
             + ", last checkpoint on timeline "
             + control.timeline()
             + ", prepared for a "
-            + madeFor.label(),
-        OptionalLong.of(primaryTimeline(madeFor, control)));
+            + (follows ? "standby cluster" : madeFor.label()),
+        OptionalLong.of(follows ? control.knownTimeline() : primaryTimeline(madeFor, control)));
   }
 
   /** The control file lags behind the histories, and imported data may lack those. */
@@ -188,7 +198,7 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public Probe probe() {
-    return Interruptible.ask(() -> probes.get().probe());
+    return standby.get().probe(Interruptible.ask(() -> probes.get().probe()));
   }
 
   @Override
@@ -198,12 +208,14 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public Standing standing() {
-    return Interruptible.ask(() -> standings.get().own());
+    return Interruptible.ask(() -> standby.get().standing(standings.get()));
   }
 
   @Override
   public Standing standingOf(Member member) {
-    return standings.get().of(member);
+    return isStandby() && member.instanceId().equals(server.get().instanceId())
+        ? standing()
+        : standings.get().of(member);
   }
 
   @Override
@@ -213,12 +225,16 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public Optional<Set<String>> followersOf(Member primary) {
-    return Interruptible.ask(() -> new ConnectedReplicas(server.get()).of(primary));
+    return isStandby()
+        ? Optional.of(Set.of())
+        : Interruptible.ask(() -> new ConnectedReplicas(server.get()).of(primary));
   }
 
   @Override
   public Set<String> absentFollowersOf(Member primary) {
-    return Interruptible.ask(() -> new ConnectedReplicas(server.get()).absentFrom(primary));
+    return isStandby()
+        ? Set.of()
+        : Interruptible.ask(() -> new ConnectedReplicas(server.get()).absentFrom(primary));
   }
 
   @Override
@@ -245,10 +261,25 @@ final class PostgresNode implements EngineNode {
     copies = role == Role.REPLICA && data().kind() == NodeData.Kind.EMPTY;
     return role == Role.PRIMARY
         ? Interruptible.ask(() -> preparePrimary(assignment))
-        : new ReplicaPreparation(server.get(), assignment).steps();
+        : joining(new ReplicaPreparation(server.get(), assignment).steps());
+  }
+
+  private List<Step> joining(List<Step> steps) {
+    return concat(Interruptible.ask(standby.get()::beforeJoining), steps);
+  }
+
+  private static List<Step> concat(List<Step> first, List<Step> then) {
+    return Stream.concat(first.stream(), then.stream()).toList();
   }
 
   private List<Step> preparePrimary(Supplier<Assignment> assignment) throws InterruptedException {
+    Optional<StandbySignal> signal = StandbySignal.find(server.get());
+    if (signal.isPresent()) {
+      var _ = StandbySource.of(server.get(), signal.get());
+      return concat(
+          new SettingsSteps(server.get(), Role.REPLICA, assignment).steps(),
+          List.of(new BootGuardSteps(server.get()).step()));
+    }
     if (createsUsers()) {
       new UsersAndDatabases(server.get()).require(() -> data().kind() == NodeData.Kind.EMPTY);
     }
@@ -261,11 +292,18 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> start(Role role, Supplier<Assignment> assignment) {
-    return new StartSteps(server.get(), role).steps();
+    Role runs = standby.get().serverRole(role);
+    return concat(
+        runs == Role.PRIMARY ? standby.get().beforeWrites() : List.of(),
+        new StartSteps(server.get(), runs).steps());
   }
 
   @Override
   public List<Step> verify(Role role, Supplier<Assignment> assignment) {
+    if (role == Role.PRIMARY && isStandby()) {
+      return new SettingsRollback(server.get(), Role.REPLICA)
+          .deciding(List.of(standby.get().proof()));
+    }
     List<Step> proof = new VerifySteps(server.get(), assignment).steps(role);
     List<Step> steps = new ArrayList<>(new SettingsRollback(server.get(), role).deciding(proof));
     if (copies) {
@@ -283,12 +321,12 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> promote(Supplier<Assignment> assignment) {
-    return new Promotion(server.get(), assignment).steps();
+    return concat(standby.get().beforeWrites(), new Promotion(server.get(), assignment).steps());
   }
 
   @Override
   public List<Step> preparePromotion() {
-    return Promotion.preparation(server.get());
+    return concat(Promotion.preparation(server.get()), standby.get().preparePromotion());
   }
 
   @Override
@@ -313,7 +351,7 @@ final class PostgresNode implements EngineNode {
           inUse.use(LastWorkingSettings.Source.WORKING);
           first.action().run(step);
         }));
-    return steps;
+    return joining(steps);
   }
 
   private List<Step> rejoining(Supplier<Assignment> assignment, Rejoining how) {
@@ -374,7 +412,9 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<HealthFinding> nodeFindings() {
-    return new LocalChecks(server.get()).findings();
+    return Stream.concat(
+            new LocalChecks(server.get()).findings().stream(), standby.get().findings().stream())
+        .toList();
   }
 
   @Override
@@ -403,12 +443,14 @@ final class PostgresNode implements EngineNode {
 
   @Override
   public List<Step> synchronise(Supplier<Set<String>> instanceIds) {
-    return List.of(new SynchronousStandbys(server.get(), instanceIds).step());
+    return isStandby()
+        ? List.of()
+        : List.of(new SynchronousStandbys(server.get(), instanceIds).step());
   }
 
   @Override
   public List<Step> replicateAsynchronously(Supplier<Set<String>> instanceIds) {
-    return new AsynchronousStandbys(server.get(), instanceIds).steps();
+    return isStandby() ? List.of() : new AsynchronousStandbys(server.get(), instanceIds).steps();
   }
 
   @Override
@@ -501,5 +543,30 @@ final class PostgresNode implements EngineNode {
   @Override
   public Optional<Forwarding> forwarding() {
     return Optional.of(new AgentOrders(server));
+  }
+
+  @Override
+  public boolean isStandby() {
+    return standby.get().follows();
+  }
+
+  @Override
+  public Optional<String> whyReplaced(boolean clientsWait) {
+    return Interruptible.ask(() -> standby.get().whyReplaced(clientsWait));
+  }
+
+  @Override
+  public Optional<Plan> foundStandby() {
+    return Interruptible.ask(() -> standby.get().found(new PostgresEngine(server.get().machine())));
+  }
+
+  @Override
+  public List<Step> announceShutdown() {
+    return standby.get().announceShutdown();
+  }
+
+  @Override
+  public Probe withLag(Probe probe) {
+    return standby.get().withLag(probe);
   }
 }

@@ -7,6 +7,9 @@ import io.ec2cluster.config.DataSize;
 import io.ec2cluster.config.InvalidSettingException;
 import io.ec2cluster.config.PasswordReference;
 import io.ec2cluster.config.Setting;
+import io.ec2cluster.internal.os.text.Durations;
+import io.ec2cluster.internal.os.text.SafeText;
+import io.ec2cluster.internal.settings.RepositoryLocation;
 import io.ec2cluster.postgres.internal.format.MemorySettings;
 import io.ec2cluster.postgres.internal.format.PredefinedRoles;
 import io.ec2cluster.postgres.internal.format.SecondRole;
@@ -163,7 +166,9 @@ public record PostgresSettings(
             value =
                 "whether logical slots that were made with failover survive a change of primary; from version 17 on",
             defaultValue = "false")
-        boolean failoverSlots) {
+        boolean failoverSlots,
+    @Setting("makes a new cluster a read-only copy of another, until it is promoted or detached")
+        Optional<Standby> standby) {
 
   private static final Set<String> AUTH_METHODS =
       ImmutableSet.of("scram-sha-256", "md5", "trust", "cert");
@@ -265,6 +270,10 @@ public record PostgresSettings(
         .users(users.keySet(), user.orElse("postgres"), replicationUser)
         .databases(databases)
         .require();
+    require(
+        "standby",
+        manage || standby.isEmpty(),
+        "found manage: false, expected true: a standby cluster needs settings of its own");
     requirePort("pooler-port", poolerPort);
     require("pooler-size", poolerSize > 0, "found " + poolerSize + ", expected 1 or more");
     if (pooler) {
@@ -403,6 +412,51 @@ public record PostgresSettings(
           "max-pause",
           maxPause.compareTo(drainTimeout) > 0,
           "found " + maxPause + ", expected more than drain-timeout");
+    }
+  }
+
+  /** The source of a standby cluster. */
+  public record Standby(
+      @Setting("the source's backup.to") String from,
+      @Setting("the region of that bucket; by default this cluster's") Optional<String> region,
+      @Setting(
+              value =
+                  "the source's primary name, or its members, as HOST or HOST:PORT; the standby then also streams, with this cluster's members' password",
+              single = true)
+          List<String> stream,
+      @Setting(value = "how long a commit waits until it is applied", defaultValue = "0s")
+          Duration delay,
+      @Setting(
+              value = "how long archived WAL may wait beyond that, before status has a problem",
+              defaultValue = "5m")
+          Duration maxLag) {
+
+    /** The server counts the delay's milliseconds in 31 bits. */
+    private static final Duration LONGEST_DELAY = Duration.ofDays(24);
+
+    /** Copies and validates. */
+    public Standby {
+      from = RepositoryLocation.require("from", from);
+      stream = List.copyOf(stream);
+      region.ifPresent(name ->
+          require(
+              "region",
+              name.matches("[a-z]+(-[a-z]+)+-[0-9]+"),
+              "found " + SafeText.of(name) + ", expected a region such as eu-west-1"));
+      for (String host : stream) {
+        require(
+            "stream",
+            host.matches("\\w[\\w.-]*(:[0-9]{1,5})?"),
+            "found " + SafeText.of(host) + ", expected HOST or HOST:PORT");
+        if (host.contains(":")) {
+          requirePort("stream", Integer.parseInt(host.substring(host.indexOf(':') + 1)));
+        }
+      }
+      require(
+          "delay",
+          !delay.isNegative() && delay.compareTo(LONGEST_DELAY) <= 0,
+          "found " + Durations.text(delay) + ", expected 0s to 24d");
+      requireLong("max-lag", maxLag);
     }
   }
 

@@ -337,6 +337,7 @@ public final class PostgresSettingsBuilder {
         pooler,
         poolerPort,
         poolerSize,
-        false);
+        false,
+        Optional.empty());
   }
 }

@@ -137,6 +137,7 @@ public record BackupHealth(
     Optional<Instant> trialDue = new TrialRestore(repository).due(inventory);
     List<String> faults = new ArrayList<>();
     repository.otherWriter(inventory).ifPresent(faults::add);
+    repository.replaced(inventory).ifPresent(faults::add);
     if (last.isPresent() && !coverage.latest()) {
       faults.add(
           "the latest state cannot be restored, because %s: run 'ec2cluster backup now' on the primary"

@@ -12,6 +12,7 @@ import io.ec2cluster.internal.os.text.Sizes;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.plan.NodeLock;
+import io.ec2cluster.internal.primary.admission.Site;
 import io.ec2cluster.internal.store.RoleStorage;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.spi.Backups;
@@ -48,6 +49,10 @@ public record BackupRepository(OperationContext context, Backups backups, String
     if (context.settings().backup().to().isEmpty()) {
       throw new UsageException(
           "backup.to: found nothing, expected where the backups are kept, such as backup: {to: s3://BUCKET/PREFIX}");
+    }
+    if (Site.isStandby(engine.node(context))) {
+      throw new RefusedException(
+          "this is a standby cluster, which has no backups of its own: run this in its source, or 'ec2cluster standby promote' or 'ec2cluster standby detach' first");
     }
     return find(context)
         .orElseThrow(() ->
@@ -106,6 +111,13 @@ public record BackupRepository(OperationContext context, Backups backups, String
         .map(writer ->
             "%s is written by the cluster %s, and this is %s. For a copy or a rehearsal, set backup.from to it and give backup.to a new location. If that cluster is gone for good, run 'ec2cluster backup claim'"
                 .formatted(to, writer, self()));
+  }
+
+  /** Why this cluster must not take writes, if a standby cluster has left its mark here. */
+  public Optional<String> replaced(Inventory inventory) {
+    return Optional.ofNullable(inventory.catalog().notes().get(Site.REPLACED))
+        .filter(mark -> inventory.location().equals(to) && !mark.isBlank())
+        .map(Site::replacedBy);
   }
 
   /** Refuses if another cluster writes to {@code backup.to}. */

@@ -34,6 +34,7 @@ public record LazyCommand(String name, String summary, Supplier<CommandSpec> who
           .put("certificates", "Print the cluster's authority, or renew a certificate")
           .put("coordination", "Create the DynamoDB table")
           .put("migrate", "Upgrade Postgres, or move in from another server")
+          .put("standby", "Follow another Postgres cluster, or take its place")
           .put("passwords", "Follow changed passwords")
           .put("slots", "Drop unused replication slots")
           .buildOrThrow();

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.commands.backup;
 
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.NoSettings;
@@ -197,6 +198,19 @@ public final class BackupOperations {
             : repository.awaitLock(Optional.of(LOCK), BACKUP_TIMEOUT, step);
     try (lock) {
       repository.take(keep, ifDue, free.isPresent() ? listed : Optional.empty(), step);
+    }
+  }
+
+  /** Backs up data that has just become the primary's. That has worked even if this fails. */
+  public static void takeFirst(
+      BackupRepository repository, Optional<Inventory> listed, StepContext step)
+      throws InterruptedException {
+    try {
+      take(repository, false, RoleSteps.readRecord(repository.context()), listed, step);
+    } catch (EnvironmentException failed) {
+      step.notDone(
+          "the restored data has no backup yet, so run 'ec2cluster backup now' soon: "
+              + failed.getMessage());
     }
   }
 

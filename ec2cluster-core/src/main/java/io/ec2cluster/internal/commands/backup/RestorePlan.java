@@ -2,9 +2,7 @@ package io.ec2cluster.internal.commands.backup;
 
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.Report;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
@@ -12,24 +10,18 @@ import io.ec2cluster.internal.backup.Inventory;
 import io.ec2cluster.internal.backup.RestorableTimes;
 import io.ec2cluster.internal.backup.TrialRestore;
 import io.ec2cluster.internal.commands.role.InitialMoveToTable;
-import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.os.state.StateFile;
 import io.ec2cluster.internal.os.text.Sizes;
 import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.internal.plan.NodeLock;
-import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.Candidate;
-import io.ec2cluster.internal.primary.election.RoleTransfer;
 import io.ec2cluster.internal.primary.steps.DataEpoch;
 import io.ec2cluster.internal.primary.steps.EnginePresence;
 import io.ec2cluster.internal.primary.steps.LocalCandidate;
 import io.ec2cluster.internal.primary.steps.PoolMembers;
-import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.steps.ServerStatus;
 import io.ec2cluster.internal.store.record.RoleRecord;
-import io.ec2cluster.internal.store.record.RoleView;
-import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RestoreOptions;
@@ -79,7 +71,7 @@ final class RestorePlan {
   private final EngineNode node;
   private final Optional<String> ruin;
   private final Candidate candidate;
-  private final RoleTransfer transfer;
+  private final RoleReset reset;
   private final Optional<Instant> time;
   private final String target;
 
@@ -103,11 +95,11 @@ final class RestorePlan {
     this.ruin = backups.ruin();
     this.candidate =
         new LocalCandidate(context).of(node, () -> ruin.map(NodeData::empty).orElseGet(node::data));
-    this.transfer = RoleSteps.transfer(context, candidate);
+    this.reset = new RoleReset(context, candidate);
     this.time = options.time();
     this.target = time.map(Instant::toString).orElse("latest");
     this.unfinished = NodeFile.RESTORE.of(context);
-    this.record = transfer.observe().record();
+    this.record = reset.record();
   }
 
   Plan plan() throws InterruptedException {
@@ -148,7 +140,7 @@ final class RestorePlan {
         .step(
             Step.named("take a backup")
                 .description("Back the restored primary up to " + repository.to())
-                .action(this::backUp))
+                .action(step -> BackupOperations.takeFirst(repository, listed, step)))
         .step(
             Step.named("end the restore")
                 .action(step -> {
@@ -162,13 +154,17 @@ final class RestorePlan {
   }
 
   private void replaceData(Plan.Builder plan) throws InterruptedException {
-    requireRole();
+    reset.require();
     boolean serves = isOwn() && ServerStatus.at(context, node).runsAs(Role.PRIMARY);
     boolean flushes = isOwn() && !isPending() && (hasData() || ruin.isPresent());
     // Where the archive ends does not matter if this node is about to complete it.
     Inventory source =
         flushes && time.isEmpty() ? repository.sourceAtAGlance() : repository.source();
     repository.requireWriter(source);
+    Optional<String> replaced = repository.replaced(source);
+    if (replaced.isPresent()) {
+      throw new RefusedException(replaced.get());
+    }
     boolean openEnded = flushes || source.catalog().logUntil().isEmpty();
     Backup backup =
         source.require(time, openEnded ? Optional.of(context.time().now()) : Optional.empty());
@@ -311,24 +307,13 @@ final class RestorePlan {
   private void start() throws InterruptedException {
     Future<Inventory> listing = DaemonThreads.submit("backup-list", repository::list);
     try {
-      init();
+      RoleReset.init(engine, context);
       locks.remove(1).close();
       listed = Optional.of(listing.get());
     } catch (ExecutionException unlisted) {
       // init may have been creating the repository. The backup asks again, and reports a failure.
     } finally {
       listing.cancel(true);
-    }
-  }
-
-  /** The restore has worked even if this fails. */
-  private void backUp(StepContext step) throws InterruptedException {
-    try {
-      BackupOperations.take(repository, false, transfer.observe().record(), listed, step);
-    } catch (EnvironmentException failed) {
-      step.notDone(
-          "the restored data has no backup yet, so run 'ec2cluster backup now' soon: "
-              + failed.getMessage());
     }
   }
 
@@ -347,35 +332,6 @@ final class RestorePlan {
 
   private String note() {
     return record.map(RoleRecord::restoreEpoch).orElse(0L) + " " + target + "\n";
-  }
-
-  /** Only a primary that is stopped here, or proven gone, cannot go on with the old data. */
-  private RoleView requireRole() {
-    RoleView view = transfer.observe();
-    if (view.record().isEmpty() && !view.primary().isEmpty()) {
-      throw new RefusedException(
-          "there is a primary name without a role record: run 'ec2cluster init' on the primary, or remove "
-              + view.primary());
-    }
-    Optional<RoleRecord> now = view.record();
-    boolean own = now.isPresent() && now.get().isOwnedBy(candidate.self().instanceId());
-    if (now.isPresent()
-        && !own
-        && !RolePhase.RELEASED.matches(now.get())
-        && context.cloud().liveness().lifeOf(now.get()) != OwnerLife.DEAD) {
-      throw new RefusedException(
-          now.get().owner()
-              + " is the primary and is not known to be terminated: run this there. If you know that its engine does not run, 'ec2cluster lease release --force' lets any node restore");
-    }
-    if (own && now.get().previous().isPresent()) {
-      throw new RefusedException(
-          "this node was being promoted when it stopped: finish with 'ec2cluster promote' first");
-    }
-    if (!view.record().map(RoleRecord::epoch).equals(record.map(RoleRecord::epoch))) {
-      throw new RefusedException(
-          "the primary has changed meanwhile: see 'ec2cluster status', and run this again");
-    }
-    return view;
   }
 
   /** What is discarded; empty if the latest state is restored and no node can have more. */
@@ -427,12 +383,13 @@ final class RestorePlan {
         .description("Wait for other operations on this node, and read the role record again")
         .action(step -> {
           locks.add(repository.awaitLock(Optional.empty(), LOCK_TIMEOUT, step));
-          requireRole();
+          reset.require();
         });
   }
 
   private void mark(StepContext step) throws InterruptedException {
-    record = Optional.of(transfer.beginRestore(requireRole(), options.discard()));
+    var _ = reset.begin(options.discard());
+    record = reset.record();
     marked = true;
     unfinished.write(note());
   }
@@ -445,21 +402,7 @@ final class RestorePlan {
       step.notDone(
           "the data of this node is deleted: run the same command again, or 'ec2cluster promote --force' on a replica to go on with the old data");
     } else if (served && locks.size() > 1 && node.probe().running() == Probe.Running.NO) {
-      init();
-    }
-  }
-
-  private void init() throws InterruptedException {
-    Report report = context.run(RoleOperations.init(engine, context, InitOptions.defaults()));
-    if (report.outcome() == Outcome.INTERRUPTED) {
-      throw new InterruptedException();
-    }
-    if (report.outcome() != Outcome.DONE) {
-      throw new EnvironmentException(report.message());
-    }
-    if (!report.role().equals(Optional.of(Role.PRIMARY.label()))) {
-      throw new RefusedException(
-          "another node has become the primary meanwhile: see 'ec2cluster status'");
+      RoleReset.init(engine, context);
     }
   }
 }

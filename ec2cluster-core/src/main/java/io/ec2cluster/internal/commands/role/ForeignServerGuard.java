@@ -34,7 +34,7 @@ public final class ForeignServerGuard {
 
   /** If they succeed on this node, its server runs in the cluster. */
   private static final Set<String> CLAIMING =
-      Set.of("init", "rejoin", "restore", "promote", "reload", "restart");
+      Set.of("init", "rejoin", "restore", "promote", "reload", "restart", "standby start");
 
   private final OperationContext context;
   private final RoleEngine engine;

@@ -10,6 +10,7 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.os.text.Durations;
 import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.admission.Site;
 import io.ec2cluster.internal.primary.election.ClusterDissolution;
 import io.ec2cluster.internal.primary.election.Leader;
 import io.ec2cluster.internal.primary.pool.ReaderPool;
@@ -321,6 +322,7 @@ final class LeavePlan {
         // The agent starts the pooler again for as long as the server runs.
         .steps(drain(false))
         .step(dissolving());
+    Site.of(node).map(Site::announceShutdown).ifPresent(plan::steps);
     if (!context.memberNames().isEmpty() && RoleStorage.of(context).forwardsTo().isEmpty()) {
       plan.step(
           Step.named("remove the members' names")

@@ -16,6 +16,7 @@ import io.ec2cluster.internal.health.status.FailoverPause;
 import io.ec2cluster.internal.health.status.RemoteStatusQueries;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.plan.DelegatingPlanner;
+import io.ec2cluster.internal.primary.admission.Site;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.election.RoleElection;
 import io.ec2cluster.internal.primary.failover.AgentClient;
@@ -338,6 +339,10 @@ public final class RoleOperations {
 
   public static Plan init(RoleEngine engine, OperationContext context, InitOptions options) {
     LocalEngine local = LocalEngine.of(context, engine);
+    Optional<Plan> standby = Site.of(local.node()).flatMap(Site::foundStandby);
+    if (standby.isPresent()) {
+      return standby.get();
+    }
     Candidate candidate = new LocalCandidate(context).of(local.node());
     return new InitPlan(local, candidate, self -> election(context, self), options).plan();
   }

@@ -11,6 +11,7 @@ import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.admission.Site;
 import io.ec2cluster.internal.primary.steps.StoredRoleState;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.internal.store.record.RoleView;
@@ -64,6 +65,7 @@ public final class StatusQuery {
                 .map(found -> BackupHealth.of(found, view.record(), false))
                 .orElse(BackupHealth.NONE));
     Probe probe = facts.probe();
+    boolean standby = Site.isStandby(node);
     Map<MemberStatus, Standing> received = facts.answers().members();
     List<MemberStatus> asked = List.copyOf(received.keySet());
     Supplier<List<HealthFinding>> ofServers =
@@ -71,7 +73,7 @@ public final class StatusQuery {
     Supplier<List<HealthFinding>> ofMembers =
         prefetch.start(() -> new DiskAndNodeFindings(facts, repository).of(asked));
     Supplier<Optional<HealthFinding>> ofFailover =
-        prefetch.start(() -> FailoverReadiness.problem(facts));
+        prefetch.start(() -> standby ? Optional.empty() : FailoverReadiness.problem(facts));
     SettingsFindings settings = new SettingsFindings(context, asked);
     List<MemberStatus> members = settings.membersWithVersions();
     Supplier<List<HealthFinding>> ofSettings = prefetch.start(() -> settings.onMember(node));
@@ -85,7 +87,9 @@ public final class StatusQuery {
                     StatusVerdict.noPrimary(view).stream(),
                     new RoleAndReplicaFindings(
                             context, view, received, self, probe, data.madeFor(), following)
-                        .all().stream(),
+                        .all().stream()
+                            // A standby cluster has one node.
+                            .filter(one -> !(standby && one.is(HealthCheck.REPLICA_UNUSED))),
                     ofServers.get().stream(),
                     ofMembers.get().stream(),
                     obstacle(probe, view).map(HealthCheck.SERVER_DOWN::saying).stream(),
@@ -103,7 +107,7 @@ public final class StatusQuery {
             self,
             lease,
             facts.pool().stream().map(StatusQuery::pooled).toList(),
-            here(probe, data.description()),
+            here(probe, standby, data.description()),
             members,
             health.contradictions(),
             health.problems(),
@@ -146,10 +150,11 @@ public final class StatusQuery {
     return members.stream().anyMatch(member -> member.owner() && member.answers().equals("no"));
   }
 
-  private Node here(Probe probe, String data) {
+  private Node here(Probe asked, boolean standby, String data) {
+    Probe probe = standby ? Site.of(node).orElseThrow().withLag(asked) : asked;
     return new Node(
         Ascii.toLowerCase(probe.running().name()),
-        probe.role().map(Role::label),
+        probe.role().map(role -> standby ? StatusText.STANDBY : role.label()),
         data,
         boxed(probe.lagBytes()),
         probe.description());

@@ -17,6 +17,9 @@ import java.util.stream.IntStream;
 
 /** Formats the answers of {@code status} and {@code lease show} for people. */
 public final class StatusText {
+  /** The role of the node that holds the role record of a standby cluster. */
+  static final String STANDBY = "standby";
+
   private StatusText() {}
 
   static String of(StatusReport report, Optional<RoleChange> change, Instant now) {
@@ -89,14 +92,17 @@ public final class StatusText {
             "CONFIG",
             "RECORD"));
     for (StatusReport.MemberStatus member : report.members()) {
+      boolean standby =
+          member.instance().equals(report.instance())
+              && report.node().role().equals(Optional.of(STANDBY));
       rows.add(
           List.of(
               member.instance(),
-              member.role().orElse("-"),
+              standby ? STANDBY : member.role().orElse("-"),
               member.state().orElse("-"),
               answers(member.answers()),
               member.position().orElse("-"),
-              member.lagBytes().map(Sizes::text).orElse("-"),
+              (standby ? report.node().lagBytes() : member.lagBytes()).map(Sizes::text).orElse("-"),
               member.slot().orElse("-"),
               member.inPool() ? "in" : "-",
               member.configVersion().map(String::valueOf).orElse("-"),

@@ -87,6 +87,9 @@ public enum NodeFile {
   /** Exists during {@code restore}, so that a repeated command continues it. */
   RESTORE,
 
+  /** Exists during {@code standby promote} and {@code detach}, so that a repeat continues them. */
+  STANDBY,
+
   /** Why the last backup failed. */
   BACKUP_FAILURE,
 

@@ -120,6 +120,10 @@ public final class AdmissionFacts {
     return node.orElseThrow();
   }
 
+  Optional<Site> site() {
+    return node.flatMap(Site::of);
+  }
+
   Optional<RoleRecord> record() {
     return record.get();
   }

@@ -110,6 +110,12 @@ public final class PrimaryAdmission {
    */
   static final ImmutableList<Check> TABLE =
       ImmutableList.of(
+          // Another cluster takes the writes. A repository that is silent keeps no primary down.
+          check("finds no mark of a promoted standby", facts -> StartChecks.replaced(facts, false))
+              .at(BEFORE_CLAIM, INIT, BOOT, PROMOTE, PROMOTE_AGAIN),
+          check("has just found no such mark", facts -> StartChecks.replaced(facts, true))
+              .at(BEFORE_SERVER, HANDOVER, UNARMED_HANDOVER, TAKEOVER, RESUME),
+
           // An empty or outdated primary would make its replicas give up their data.
           check("has data, or no replica has any", StartChecks::missingData)
               .at(BEFORE_CLAIM, RETURN, BOOT)

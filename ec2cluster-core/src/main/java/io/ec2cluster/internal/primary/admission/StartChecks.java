@@ -34,6 +34,10 @@ public final class StartChecks {
         .flatMap(any -> facts.node().emptyReturn(lastReplicas(facts).with(facts.pool().others())));
   }
 
+  static Optional<String> replaced(AdmissionFacts facts, boolean clientsWait) {
+    return facts.site().flatMap(site -> site.whyReplaced(clientsWait));
+  }
+
   static Optional<String> missingData(AdmissionFacts facts) {
     return facts
         .emptyReturn()

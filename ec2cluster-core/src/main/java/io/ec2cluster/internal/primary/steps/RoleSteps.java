@@ -13,6 +13,7 @@ import io.ec2cluster.internal.plan.context.RunTrace;
 import io.ec2cluster.internal.plan.hook.HookPhase;
 import io.ec2cluster.internal.plan.hook.PhaseHooks;
 import io.ec2cluster.internal.plan.schedule.ScheduledJobSteps;
+import io.ec2cluster.internal.primary.admission.Site;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.election.Leader;
 import io.ec2cluster.internal.primary.election.RoleLease;
@@ -463,7 +464,11 @@ public final class RoleSteps {
     String self = context.cloud().metadata().instanceId();
     String role =
         given.role() == Role.PRIMARY
-            ? "the primary of %s (%s)".formatted(context.cluster(), context.names().primary())
+            ? "the %s of %s (%s)"
+                .formatted(
+                    Site.isStandby(node) ? "read-only standby" : "primary",
+                    context.cluster(),
+                    context.names().primary())
             : "a replica of " + Members.of(given.primary());
     List<String> client = node.client();
     return self + " is " + role + (client.isEmpty() ? "" : "; connect: " + CommandText.of(client));

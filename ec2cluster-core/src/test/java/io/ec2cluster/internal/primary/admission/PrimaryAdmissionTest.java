@@ -37,6 +37,8 @@ class PrimaryAdmissionTest {
   /** X marks a check that is made, and any other letter is one of the {@link #REASONS}. */
   private static final String MATRIX =
       """
+      X i k k X n t t t t X X | finds no mark of a promoted standby |
+      t i k k t n X X X X t t | has just found no such mark |
       a X k c X c c c c c c c | has data, or no replica has any | ACCEPT_EMPTY
       b b k k X p p p p p p p | needs no preparation by init |
       a X X X X p p p p t p e | has files as new as its replicas' data | ACCEPT_DATA_LOSS

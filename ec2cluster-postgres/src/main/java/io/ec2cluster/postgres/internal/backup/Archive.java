@@ -15,6 +15,7 @@ import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ final class Archive {
   /** The note with the name and the time of each damaged segment. A new file is not meant. */
   private static final String DAMAGED = "damaged";
 
-  private static final String NOTE = "ec2cluster.";
+  static final String NOTE = "ec2cluster.";
   private static final Pattern SEGMENT =
       Pattern.compile("(?:^|/)([0-9A-F]{24})-[0-9a-f]{40}(?:\\.\\w+)?$");
   private static final Pattern FOLDER = Pattern.compile("[0-9A-F]{16}");
@@ -122,10 +123,17 @@ final class Archive {
   /** Writes a note into {@code backup.to}. */
   static void write(Server server, String name, String text) throws InterruptedException {
     PgBackRest program = new PgBackRest(server);
+    write(server, program.to(), program.stanza(), name, text);
+  }
+
+  static void write(Server server, String location, String stanza, String name, String text)
+      throws InterruptedException {
     try (TemporaryFolder folder = new TemporaryFolder(server)) {
       Path file = folder.path().resolve(NOTE + name);
       server.files().write(file, text);
-      server.programs().require(program.push(file), "writing to " + program.to());
+      server
+          .programs()
+          .require(new PgBackRest(server).push(location, stanza, file), "writing to " + location);
     }
   }
 
@@ -143,7 +151,7 @@ final class Archive {
     for (String file : top.keySet()) {
       String name =
           file.matches(Pattern.quote(NOTE) + "[a-z]+") ? file.substring(NOTE.length()) : PROBE;
-      if (!Set.of(CONTROL, PROBE, DAMAGED).contains(name)) {
+      if (!Set.of(CONTROL, PROBE, DAMAGED, SourceRepository.STOPPED).contains(name)) {
         notes.put(name, read(name).orElseThrow());
       }
     }
@@ -219,6 +227,19 @@ final class Archive {
 
   private static String folderOf(String segment) {
     return Ascii.truncate(segment, 16, "");
+  }
+
+  /** When a segment was archived; empty if it is missing. */
+  Optional<Instant> archivedAt(String segment) throws InterruptedException {
+    return PgBackRestJson.parse(
+            stanza.ask(
+                "--output=json",
+                "--filter=^" + segment + "-",
+                "repo-ls",
+                path + "/" + folderOf(segment)))
+        .stream()
+        .findFirst()
+        .map(file -> PgBackRestJson.time(file, "time"));
   }
 
   /** Makes a segment count as missing from now on. */

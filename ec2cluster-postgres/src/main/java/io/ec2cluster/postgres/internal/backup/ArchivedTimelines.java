@@ -24,7 +24,7 @@ public final class ArchivedTimelines {
   private static final Duration TIMEOUT = Duration.ofSeconds(ArchiveCommands.HISTORY_SECONDS);
 
   /** The exit code for a missing file. Errors have higher ones (source, {@code cmdArchiveGet}). */
-  private static final int MISSING = 1;
+  static final int MISSING = 1;
 
   private final Server server;
   private final PgBackRest program;
@@ -128,14 +128,7 @@ public final class ArchivedTimelines {
     String name = String.valueOf(history.getFileName());
     try (TemporaryFolder folder = new TemporaryFolder(server)) {
       Command get =
-          program
-              .command(
-                  program.to(),
-                  "--stanza=" + program.stanza(),
-                  "archive-get",
-                  name,
-                  folder.path().resolve(name).toString())
-              .within(TIMEOUT);
+          program.get(program.to(), program.stanza(), folder.path().resolve(name)).within(TIMEOUT);
       CommandResult result = server.programs().run(get);
       if (!result.succeeded() && result.exitCode() != MISSING) {
         throw ServerPrograms.failed(get, "asking the archive for " + name, result);

@@ -10,16 +10,23 @@ import io.ec2cluster.UsageException;
 import io.ec2cluster.config.BackupSettings;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Secret;
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.os.text.Sha256;
 import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.format.SessionOptions;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.ServerPrograms;
 import io.ec2cluster.postgres.internal.server.TemporaryFolder;
+import io.ec2cluster.postgres.internal.standby.StandbySignal;
 import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.CommandResult;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,7 +143,9 @@ public final class PgBackRest {
   }
 
   public boolean isConfigured() {
-    return !isOn() || server.files().holds(commands.file(), configuration());
+    return !isOn()
+        || files().entrySet().stream()
+            .allMatch(file -> server.files().holds(file.getKey(), file.getValue()));
   }
 
   /** Writes the file that the server's calls read. */
@@ -147,15 +156,61 @@ public final class PgBackRest {
     if (!Files.isDirectory(folder())) {
       server.files().createDirectory(folder());
     }
-    server.files().write(commands.file(), configuration());
+    files().forEach(server.files()::write);
+  }
+
+  private Map<Path, String> files() {
+    Map<Path, String> files = new HashMap<>(Map.of(commands.file(), configuration()));
+    StandbySignal.find(server)
+        .ifPresent(
+            source -> files.put(sourceFile(), configuration(source.from(), source.stanza())));
+    return files;
+  }
+
+  private Path sourceFile() {
+    return folder().resolve("source.conf");
+  }
+
+  /** The {@code restore_command} of a standby cluster. */
+  public String sourceCommand(String stanza) {
+    return "%s --config=%s --stanza=%s --no-archive-async archive-get %%f \"%%p\""
+        .formatted(ArchiveCommands.quoted(program()), ArchiveCommands.quoted(sourceFile()), stanza);
+  }
+
+  /** Reads one note of {@code backup.to} by a single call, for which the node needs its data. */
+  public Optional<String> note(String name, Duration timeout) throws InterruptedException {
+    try (TemporaryFolder folder = new TemporaryFolder(server)) {
+      Path file = folder.path().resolve(Archive.NOTE + name);
+      Command get = get(to(), stanza(), file).within(timeout);
+      CommandResult result = server.programs().run(get);
+      if (!result.succeeded() && result.exitCode() != ArchivedTimelines.MISSING) {
+        throw ServerPrograms.failed(get, "reading " + to(), result);
+      }
+      return result.succeeded() ? Optional.of(OwnedFiles.readVerbatim(file)) : Optional.empty();
+    }
+  }
+
+  /** The call that fetches the archived file of the same name. */
+  Command get(String location, String stanza, Path file) {
+    return command(
+        location,
+        "--stanza=" + stanza,
+        "--no-archive-async",
+        "archive-get",
+        String.valueOf(file.getFileName()),
+        file.toString());
   }
 
   private String configuration() {
+    return configuration(to(), stanza());
+  }
+
+  private String configuration(String location, String stanza) {
     StringBuilder text =
         new StringBuilder(
             "# Written by ec2cluster from the setting backup: changes are lost.\n[global]\n");
-    options(to()).forEach((name, value) -> text.append(name + "=" + value + "\n"));
-    return text + "[%s]\npg1-path=%s\n".formatted(stanza(), server.data().path());
+    options(location).forEach((name, value) -> text.append(name + "=" + value + "\n"));
+    return text + "[%s]\npg1-path=%s\n".formatted(stanza, server.data().path());
   }
 
   /**
@@ -208,7 +263,12 @@ public final class PgBackRest {
           "backup.to: found a bucket where cloud is local, which has no instance role; expected repo1-s3-key and repo1-s3-key-secret in backup.secret-options, or a folder");
     }
     String region =
-        Optional.ofNullable(options.get("repo1-s3-region"))
+        server
+            .settings()
+            .standby()
+            .filter(source -> source.from().equals(location))
+            .flatMap(PostgresSettings.Standby::region)
+            .or(() -> Optional.ofNullable(options.get("repo1-s3-region")))
             .or(() -> core.aws().region())
             .or(() -> server.context().cloud().metadata().region())
             .orElseThrow(() ->
@@ -252,12 +312,16 @@ public final class PgBackRest {
    * a segment against the repository (source, {@code archivePushCheck}).
    */
   public Command push(Path file) {
+    return push(to(), stanza(), file);
+  }
+
+  Command push(String location, String stanza, Path file) {
     Set<String> unwanted =
         Set.of(
             "PGBACKREST_PG1_PATH", "PGBACKREST_ARCHIVE_ASYNC", "PGBACKREST_ARCHIVE_PUSH_QUEUE_MAX");
     return command(
-        Maps.filterKeys(environment(to()), name -> !unwanted.contains(name)),
-        "--stanza=" + stanza(),
+        Maps.filterKeys(environment(location), name -> !unwanted.contains(name)),
+        "--stanza=" + stanza,
         "archive-push",
         file.toString());
   }

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Keeps a copy of a cluster from doing what the original does to other systems. */
-final class RestoredCopyIsolation {
+public final class RestoredCopyIsolation {
 
   /**
    * Prints the statements that undo it, then switches off. A subscription also forgets its slot, or
@@ -45,7 +45,7 @@ final class RestoredCopyIsolation {
   private RestoredCopyIsolation() {}
 
   /** Changes every database of a running server, and notes how to undo each change. */
-  static void apply(Server copy, StepContext step) throws InterruptedException {
+  public static void apply(Server copy, StepContext step) throws InterruptedException {
     String script = EveryDatabase.script(copy, SWITCH_OFF);
     for (List<String> row : copy.sql(EveryDatabase.TIMEOUT).rows(script)) {
       step.note("switched off, because this is a copy: " + String.join(" ", row));
@@ -53,7 +53,7 @@ final class RestoredCopyIsolation {
   }
 
   /** Takes the original's archive out of the settings that have come with stopped data. */
-  static void applyToSettings(Server node, Path data, StepContext step) {
+  public static void applyToSettings(Server node, Path data, StepContext step) {
     for (String name : List.of("postgresql.conf", "postgresql.auto.conf")) {
       Matcher archive = ARCHIVE.matcher(OwnedFiles.read(data.resolve(name)));
       if (archive.find()) {

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -53,6 +54,7 @@ public final class Rewind {
   private final Path begunWith;
 
   private final String primary;
+  private Predicate<String> archived = any -> false;
 
   /**
    * Creates it.
@@ -69,6 +71,12 @@ public final class Rewind {
     this.complete = data.resolveSibling(data.getFileName() + ".ec2cluster-rewound");
     this.begunWith = data.resolveSibling(data.getFileName() + ".ec2cluster-source");
     this.primary = primary.instanceId();
+  }
+
+  /** Says for a segment's name whether the data will find the log from there on in an archive. */
+  public Rewind withArchive(Predicate<String> leadsOn) {
+    archived = leadsOn;
+    return this;
   }
 
   /** Whether an earlier run was interrupted. */
@@ -214,6 +222,7 @@ public final class Rewind {
     }
     return WalGap.find(
             place.resolve("pg_wal"), start.group(1), server.data().control(place).minimumRecovery())
+        .filter(archived.negate())
         .map(name ->
             "the primary does not have the WAL file %s any more, from which this node would have to replay; what is left of the data is in %s"
                 .formatted(name, place));

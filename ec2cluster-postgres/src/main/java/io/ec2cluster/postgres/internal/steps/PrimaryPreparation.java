@@ -67,6 +67,10 @@ public final class PrimaryPreparation {
               + " the place of data that was published. Restore the data, or see 'ec2cluster lease"
               + " refound'");
     }
+    if (server.settings().standby().isPresent()) {
+      throw new RefusedException(
+          "postgres.standby is set, and backup.to shows that this cluster has taken writes: run 'ec2cluster restore --to latest', or 'ec2cluster standby start'");
+    }
     StagedDataDirectory fresh = new StagedDataDirectory(server);
     if (!server.settings().bootstrapCommand().isEmpty()) {
       fresh.make(directory -> fresh.bootstrap(directory, step));

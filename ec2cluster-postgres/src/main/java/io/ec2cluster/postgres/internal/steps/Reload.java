@@ -36,6 +36,9 @@ import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.postgres.internal.server.SettingsForDriftCheck;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.postgres.internal.server.TlsFileChecks;
+import io.ec2cluster.postgres.internal.standby.StandbyNode;
+import io.ec2cluster.postgres.internal.standby.StandbySignal;
+import io.ec2cluster.postgres.internal.standby.StandbySource;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
@@ -127,7 +130,7 @@ public final class Reload implements Maintenance {
     server.auth().currentPassword();
     server.auth().require();
     new UserPasswords(server).require();
-    if (assignment.role() == Role.PRIMARY) {
+    if (roleOf(assignment) == Role.PRIMARY) {
       new PasswordFiles(server).requireKnown();
     }
     new HbaBlock(server).require();
@@ -135,10 +138,19 @@ public final class Reload implements Maintenance {
       new PgBackRest(server).require();
     }
     checkValues();
+    Optional<StandbySignal> signal = StandbySignal.find(server);
+    if (signal.isPresent()) {
+      var _ = StandbySource.of(server, signal.get());
+      return;
+    }
     if (assignment.role() == Role.REPLICA && new StandbyConfig(server).ownsConnection()) {
       tryLogin(assignment.primary());
     }
     new ReplicationSettingsMinimums(server).require(assignment);
+  }
+
+  private Role roleOf(Assignment assignment) {
+    return new StandbyNode(server).serverRole(assignment.role());
   }
 
   @Override
@@ -192,11 +204,11 @@ public final class Reload implements Maintenance {
     Optional<String> hba =
         Optional.of(server.config().hbaFile()).filter(Files::exists).map(OwnedFiles::read);
     try {
-      run(new SettingsSteps(server, assignment.role(), () -> assignment).steps(), step);
-      requireSessionLibraries(assignment.role());
+      run(new SettingsSteps(server, roleOf(assignment), () -> assignment).steps(), step);
+      requireSessionLibraries(roleOf(assignment));
       signal(step);
       requireTls();
-      if (assignment.role() == Role.PRIMARY) {
+      if (roleOf(assignment) == Role.PRIMARY) {
         run(new VerifySteps(server, () -> assignment).steps(Role.PRIMARY), step);
       }
     } catch (Ec2ClusterException refused) {
@@ -205,7 +217,7 @@ public final class Reload implements Maintenance {
       server.control().reload();
       throw refused;
     }
-    new SettingsRollback(server, assignment.role()).accept(step);
+    new SettingsRollback(server, roleOf(assignment)).accept(step);
     server
         .config()
         .overridden(server.sizedSettings())
@@ -220,7 +232,7 @@ public final class Reload implements Maintenance {
                             : "")));
     run(PasswordRotations.asFarAsPossible(new PasswordRotation(server).steps()), step);
     run(List.of(new RemovedUserLockout(server).endingSessions()), step);
-    if (assignment.role() == Role.PRIMARY) {
+    if (roleOf(assignment) == Role.PRIMARY) {
       run(new UsersAndDatabases(server).steps(), step);
       if (new PgBackRest(server).isOn()) {
         run(List.of(new PostgresBackups(() -> server).preparation()), step);
@@ -289,10 +301,11 @@ public final class Reload implements Maintenance {
   @Override
   public void restore(Role role, Map<String, String> values) {
     if (server.settings().manage()) {
+
       Map<String, String> restored = new LinkedHashMap<>(server.config().ownedValues());
       restored.putAll(values);
       server.inUse().goBack(values);
-      server.config().write(restored, role, true);
+      server.config().write(restored, new StandbyNode(server).serverRole(role), true);
     }
   }
 

@@ -14,6 +14,8 @@ import io.ec2cluster.postgres.internal.replication.SynchronizedStandbySlots;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
+import io.ec2cluster.postgres.internal.standby.StandbySignal;
+import io.ec2cluster.postgres.internal.standby.StandbySource;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Step;
@@ -29,7 +31,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Writes the settings of a role. If the user manages them, says what to write. */
-final class SettingsSteps {
+public final class SettingsSteps {
   private final Server server;
   private final Role role;
   private final Supplier<Assignment> assignment;
@@ -37,7 +39,7 @@ final class SettingsSteps {
   private final RecoveryFiles recoveryFiles;
   private final PgBackRest backups;
 
-  SettingsSteps(Server server, Role role, Supplier<Assignment> assignment) {
+  public SettingsSteps(Server server, Role role, Supplier<Assignment> assignment) {
     this(server, role, assignment, new StandbyConfig(server));
   }
 
@@ -50,7 +52,7 @@ final class SettingsSteps {
     this.recoveryFiles = new RecoveryFiles(server);
   }
 
-  List<Step> steps() {
+  public List<Step> steps() {
     if (backups.isOn() && !server.inUse().keepsWorking()) {
       backups.require();
     }
@@ -138,7 +140,12 @@ final class SettingsSteps {
   }
 
   private Optional<RecoverySettings> recovery() {
-    return role == Role.REPLICA ? Optional.of(plan.replica(assignment.get())) : plan.primary();
+    if (role == Role.PRIMARY) {
+      return plan.primary();
+    }
+    return StandbySignal.find(server)
+        .map(signal -> StandbySource.of(server, signal).recovery(signal))
+        .or(() -> Optional.of(plan.replica(assignment.get())));
   }
 
   private Map<String, String> content(Optional<RecoverySettings> recovery)

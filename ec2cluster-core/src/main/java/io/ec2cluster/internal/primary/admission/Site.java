@@ -1,0 +1,52 @@
+package io.ec2cluster.internal.primary.admission;
+
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Probe;
+import io.ec2cluster.spi.Step;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The node of an engine that has standby clusters. A standby cluster's only node holds the role
+ * record as a primary does, while its server is a read-only copy of another cluster, the source.
+ */
+public interface Site {
+  /** The note in a repository that a standby cluster writes when it replaces its source. */
+  String REPLACED = "replaced";
+
+  /** Empty for an engine without standby clusters. */
+  static Optional<Site> of(EngineNode node) {
+    return node instanceof Site site ? Optional.of(site) : Optional.empty();
+  }
+
+  /** Whether a node is that of a standby cluster. */
+  static boolean isStandby(EngineNode node) {
+    return of(node).filter(Site::isStandby).isPresent();
+  }
+
+  /** What a mark means, and what to do. Its first line is for people. */
+  static String replacedBy(String mark) {
+    return "this cluster was replaced by its standby %s, so it must not take writes. To follow that one, set postgres.standby.from and run 'ec2cluster standby start'. If it is gone for good, 'ec2cluster standby detach --force' removes its mark"
+        .formatted(mark.strip().lines().findFirst().orElse(""));
+  }
+
+  /** Whether this node's data follows a source. */
+  boolean isStandby();
+
+  /**
+   * Why no server of this cluster may begin to take writes.
+   *
+   * @param clientsWait whether the answer of the last half minute will do
+   */
+  Optional<String> whyReplaced(boolean clientsWait);
+
+  /** What {@code init} has to do instead of its own plan, because this is a new standby's node. */
+  Optional<Plan> foundStandby();
+
+  /** Tells standby clusters that the last member has stopped, and where its log ends. */
+  List<Step> announceShutdown();
+
+  /** A standby's probe with its lag, for which the source's repository is read. */
+  Probe withLag(Probe probe);
+}

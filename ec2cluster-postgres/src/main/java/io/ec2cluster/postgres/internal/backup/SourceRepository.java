@@ -1,0 +1,208 @@
+package io.ec2cluster.postgres.internal.backup;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.backup.BackupRepository;
+import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
+import io.ec2cluster.postgres.internal.format.Lsn;
+import io.ec2cluster.postgres.internal.format.TimelineHistory;
+import io.ec2cluster.postgres.internal.server.MajorVersionCheck;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.StepContext;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** One look at the repository that a standby cluster follows. */
+public final class SourceRepository {
+  /** The note that says where the log of a stopped cluster ends. */
+  public static final String STOPPED = "stopped";
+
+  private final Server server;
+  private final BackupSurvey survey;
+  private final RestorePath latest;
+
+  private SourceRepository(Server server, BackupSurvey survey) {
+    this.server = server;
+    this.survey = survey;
+    this.latest = Iterables.getLast(survey.routes());
+  }
+
+  /** Refuses a location from which nothing can be restored. */
+  public static SourceRepository read(Server server, String location) throws InterruptedException {
+    Stanza stanza = Stanza.read(server, location);
+    if (!stanza.backups().isEmpty()) {
+      BackupSurvey survey =
+          BackupSurvey.of(server, stanza, stanza.archive(false), OptionalInt.empty());
+      if (!survey.routes().isEmpty()) {
+        return new SourceRepository(server, survey);
+      }
+    }
+    throw new RefusedException(
+        "postgres.standby.from: found no usable backup in %s, expected the backup.to of another cluster. Correct it, or run 'ec2cluster backup now' there"
+            .formatted(location));
+  }
+
+  /**
+   * What {@code backup.to} has of a time when this cluster took writes.
+   *
+   * @param mark see {@link Site#REPLACED}; blank without one
+   */
+  public record Past(int highestTimeline, String mark) {
+    /** Empty if the cluster has never taken writes. */
+    public static Optional<Past> find(Server server) throws InterruptedException {
+      Stanza own = Stanza.read(server, new PgBackRest(server).to());
+      if (own.identity().isEmpty()) {
+        return Optional.empty();
+      }
+      Archive archive = own.archive(false);
+      return Optional.of(
+          new Past(
+              archive.log(own.segmentSize(), server.context().time()).highestTimeline(),
+              archive.read(Site.REPLACED).orElse("")));
+    }
+  }
+
+  public String location() {
+    return survey.stanza().location();
+  }
+
+  /** The source's name. */
+  public String stanza() {
+    return survey.stanza().name();
+  }
+
+  /** The system identifier of the source's data. */
+  public String identity() {
+    return survey.stanza().identity().orElseThrow();
+  }
+
+  /** Refuses a source of another major version. */
+  public void requireSameVersion() {
+    survey
+        .stanza()
+        .version()
+        .ifPresent(
+            version -> MajorVersionCheck.require(server, "the backup in " + location(), version));
+  }
+
+  /** That of the last timeline of which the source has archived a segment. */
+  public TimelineHistory history() {
+    return latest.history();
+  }
+
+  /** The highest timeline of which there is any trace. */
+  public int highestTimeline() {
+    return survey.log().highestTimeline();
+  }
+
+  public long segmentSize() {
+    return survey.stanza().segmentSize();
+  }
+
+  public long segmentOf(Lsn position) {
+    return survey.log().segmentOf(position);
+  }
+
+  /** The number in a segment's name. */
+  public long number(String name) {
+    return survey.log().number(name);
+  }
+
+  public String name(int timeline, long segment) {
+    return survey.log().name(timeline, segment);
+  }
+
+  /** The name under which a standby reads a segment. */
+  public String name(long segment) {
+    return survey.log().name(history(), segment);
+  }
+
+  private RangeSet<Long> segments() {
+    return survey.log().along(history());
+  }
+
+  /** The segment after the last one. */
+  public long end() {
+    return segments().span().upperEndpoint();
+  }
+
+  /** The first segment that a replay from a position finds missing. */
+  public long endFrom(Lsn position) {
+    Range<Long> series = segments().rangeContaining(segmentOf(position));
+    return series == null ? segmentOf(position) : series.upperEndpoint();
+  }
+
+  /** Whether a replay from a position gets as far as one from the newest backup. */
+  public boolean leadsOn(Lsn position) {
+    return endFrom(position) >= latest.end();
+  }
+
+  /** When the first segment from this one on was archived; empty if there is none. */
+  public Optional<Instant> archivedAt(long first) throws InterruptedException {
+    RangeSet<Long> later = segments().subRangeSet(Range.atLeast(first));
+    return later.isEmpty()
+        ? Optional.empty()
+        : survey.archive().archivedAt(name(later.span().lowerEndpoint()));
+  }
+
+  /** Puts an archived segment into this node's pg_wal. */
+  public void fetch(String name) throws InterruptedException {
+    Path log = server.data().path().resolve("pg_wal");
+    // The server must not read half a file.
+    Path arriving = log.resolve("archive_status").resolve(name);
+    server
+        .programs()
+        .require(
+            new PgBackRest(server).get(location(), stanza(), arriving),
+            "fetching " + name + " from " + location());
+    OwnedFiles.rename(arriving, log.resolve(name));
+  }
+
+  /** A note's text; blank without one. */
+  public String note(String name) throws InterruptedException {
+    return survey.archive().read(name).orElse("");
+  }
+
+  /** Writes the mark, which is all that a standby cluster ever writes there. */
+  public static void mark(Server server, String location, String stanza, String text)
+      throws InterruptedException {
+    Archive.write(server, location, stanza, Site.REPLACED, text);
+  }
+
+  /**
+   * Puts the newest backup in the place of the stopped server's data, which is kept aside.
+   *
+   * @param finish is given the folder before anything can start there
+   */
+  public void install(StagedDataDirectory.Filling finish, StepContext step)
+      throws InterruptedException {
+    PostgresBackups backups = new PostgresBackups(() -> server);
+    Path folder = server.files().sibling(server.data().path(), "ec2cluster-restore");
+    StagedDataDirectory data = new StagedDataDirectory(server);
+    data.requireNoMountPoint();
+    backups.discard();
+    BackupRepository.requireRoom(latest.set().backup(), backups.folder(), 0);
+    try (ScratchServer scratch =
+        new ScratchServer(server, survey.stanza(), ScratchServer.Purpose.REPLACEMENT, folder)) {
+      var _ =
+          new Recovery(server, survey, scratch, Optional.empty(), step)
+              .unpack(survey.routesTo(Optional.empty(), false, step));
+      // The scratch server has taken the settings of ALTER SYSTEM out, and is not started here.
+      String altered = "postgresql.auto.conf";
+      OwnedFiles.rename(
+          scratch.data().resolveSibling(altered + ".kept"), scratch.data().resolve(altered));
+      OwnedFiles.deleteTree(scratch.data().resolve("recovery.signal"));
+      finish.fill(scratch.data());
+      LogVolume.keep(server, scratch.data(), step);
+      data.replaceWith(scratch.data(), false, step);
+    } finally {
+      backups.discard();
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.ec2cluster.postgres.internal.standby;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.postgres.internal.backup.PgBackRest;
+import io.ec2cluster.postgres.internal.backup.PostgresBackups;
+import io.ec2cluster.postgres.internal.backup.SourceRepository;
+import io.ec2cluster.postgres.internal.server.ArchiveCommands;
+import io.ec2cluster.postgres.internal.server.Server;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Looks for a {@link Mark} in this cluster's own repository. A node remembers the last answer, so a
+ * mark that it has seen holds while the repository is silent.
+ */
+final class MarkWatch {
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration RECENT = Duration.ofSeconds(30);
+
+  /** For this long a replica that has seen a mark does not try to take over. */
+  private static final Duration DISCOURAGED = Duration.ofMinutes(10);
+
+  private final Server server;
+  private final PgBackRest program;
+  private final Path seen;
+
+  MarkWatch(Server server) {
+    this.server = server;
+    this.program = new PgBackRest(server);
+    this.seen = program.folder().resolve("replaced");
+  }
+
+  /** The objection to a primary here. */
+  Optional<String> look(boolean clientsWait) throws InterruptedException {
+    if (!program.isOn() || server.data().isEmpty()) {
+      return Optional.empty();
+    }
+    if (clientsWait && isYoungerThan(RECENT)) {
+      return objection(remembered());
+    }
+    try {
+      String mark =
+          read(clientsWait ? Duration.ofSeconds(ArchiveCommands.HISTORY_SECONDS) : PATIENCE);
+      if (clientsWait || !mark.equals(remembered())) {
+        remember(mark);
+      }
+      return objection(mark);
+    } catch (EnvironmentException | UsageException unknown) {
+      server
+          .context()
+          .progress()
+          .progress(
+              "whether a standby cluster has replaced this one is not known: "
+                  + unknown.getMessage());
+      if (clientsWait) {
+        remember(remembered());
+      }
+      return objection(remembered());
+    }
+  }
+
+  /** The same from memory, for a replica's standing. */
+  Optional<String> lately() {
+    return seen.toFile().length() > 0 && isYoungerThan(DISCOURAGED)
+        ? objection(remembered())
+        : Optional.empty();
+  }
+
+  /** Fails unless the repository says that there is no mark. */
+  void requireNone() throws InterruptedException {
+    Optional<String> objection = objection(read(PATIENCE));
+    if (objection.isPresent()) {
+      throw new RefusedException(objection.get());
+    }
+  }
+
+  /** Takes the mark out of the repository. */
+  void remove() throws InterruptedException {
+    if (SourceRepository.Past.find(server).filter(past -> !past.mark().isBlank()).isPresent()) {
+      new PostgresBackups(() -> server).note(Site.REPLACED, "");
+    }
+    forget();
+  }
+
+  void forget() {
+    OwnedFiles.deleteTree(seen);
+  }
+
+  private String read(Duration timeout) throws InterruptedException {
+    return program.note(Site.REPLACED, timeout).orElse("");
+  }
+
+  private static Optional<String> objection(String mark) {
+    return Optional.of(mark).filter(text -> !text.isBlank()).map(Site::replacedBy);
+  }
+
+  private String remembered() {
+    return Files.isReadable(seen) ? OwnedFiles.readVerbatim(seen) : "";
+  }
+
+  private void remember(String mark) {
+    try {
+      server.files().write(seen, mark);
+    } catch (EnvironmentException unwritable) {
+      // The next look asks again.
+    }
+  }
+
+  private boolean isYoungerThan(Duration age) {
+    return Instant.ofEpochMilli(seen.toFile().lastModified())
+        .isAfter(server.context().time().now().minus(age));
+  }
+}

@@ -1,0 +1,127 @@
+package io.ec2cluster.postgres.internal.standby;
+
+import com.google.common.collect.Comparators;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.backup.BackupHealth;
+import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.postgres.internal.backup.SourceRepository;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.Standing;
+import io.ec2cluster.spi.StepContext;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/**
+ * Whether a standby may replace its source.
+ *
+ * @param repository empty if it cannot be read
+ * @param shutdown the proof that the source has stopped
+ * @param doubt why there is none
+ */
+record SourceVerdict(
+    Optional<SourceRepository> repository, Optional<ShutdownNote> shutdown, String doubt) {
+  /** Refuses a source that is seen to run, and a loss that is not accepted. */
+  static SourceVerdict require(StandbySource source, boolean acceptsLoss)
+      throws InterruptedException {
+    Optional<Replay> replay = Replay.ask(source.server());
+    requireSilence(source, replay);
+    SourceVerdict verdict = of(source, replay);
+    if (verdict.shutdown().isEmpty() && !acceptsLoss) {
+      throw new RefusedException(
+          "the source is not known to have stopped: %s. Run 'ec2cluster leave --last' there. If it is lost, add --accept-data-loss, which gives up the changes that have not arrived here%s"
+              .formatted(
+                  verdict.doubt(),
+                  replay
+                      .flatMap(Replay::lastCommit)
+                      .map(at ->
+                          "; the last commit here is of "
+                              + BackupHealth.age(at, source.server().context().time().now()))
+                      .orElse("")));
+    }
+    return verdict;
+  }
+
+  /** A server that refuses this node may be the primary. */
+  private static void requireSilence(StandbySource source, Optional<Replay> replay)
+      throws InterruptedException {
+    Optional<String> sign =
+        source.ask().values().stream()
+            .filter(one ->
+                one.answer() != Standing.Answer.NO && !one.role().equals(Optional.of(Role.REPLICA)))
+            .map(Standing::description)
+            .findFirst()
+            .or(() -> replay.flatMap(Replay::sender).map("this node streams from %s"::formatted));
+    if (sign.isPresent()) {
+      throw serving(sign.get());
+    }
+  }
+
+  private static RefusedException serving(String sign) {
+    return new RefusedException(
+        "the source still serves (%s): run 'ec2cluster leave --last' there. Nothing overrides this; 'ec2cluster standby detach' makes an independent copy"
+            .formatted(sign));
+  }
+
+  private static SourceVerdict of(StandbySource source, Optional<Replay> replay)
+      throws InterruptedException {
+    Server server = source.server();
+    SourceRepository repository;
+    try {
+      repository = source.read();
+    } catch (EnvironmentException | RefusedException unreadable) {
+      return new SourceVerdict(
+          Optional.empty(), Optional.empty(), String.valueOf(unreadable.getMessage()));
+    }
+    String mark = repository.note(Site.REPLACED);
+    if (!mark.isBlank() && !Mark.isOwn(server, mark)) {
+      throw new RefusedException(StandbyLag.replacedSource(mark));
+    }
+    Optional<String> obstacle = replay.flatMap(now -> now.obstacle(server, repository));
+    if (obstacle.isPresent()) {
+      throw new RefusedException(
+          "this standby cannot get the source's last changes, because %s. Run 'ec2cluster standby start --reclone' first"
+              .formatted(obstacle.get()));
+    }
+    return new SourceVerdict(
+        Optional.of(repository),
+        ShutdownNote.find(repository)
+            .filter(note -> replay.map(Replay::received).filter(note::isPassedBy).isEmpty()),
+        source.from() + " has no note of its shutdown");
+  }
+
+  /**
+   * Refuses a source whose archive still grows. One that takes writes archives a segment within
+   * each {@code archive_timeout}, which is taken to be the same as here.
+   */
+  void requireQuiet(StandbySource source, StepContext step) throws InterruptedException {
+    if (repository.isEmpty() || shutdown.isPresent()) {
+      return;
+    }
+    long end = repository.get().end();
+    String seconds =
+        source
+            .server()
+            .sql()
+            .rows("SELECT setting FROM pg_settings WHERE name = 'archive_timeout';")
+            .getFirst()
+            .getFirst();
+    Duration window = Duration.ofSeconds(Math.min(Long.parseLong(seconds), 300) + 5);
+    Instant now = step.time().now();
+    Instant until =
+        Comparators.min(repository.get().archivedAt(end - 1).orElse(now), now).plus(window);
+    do {
+      step.progress(
+          "watching until %s whether the source still archives"
+              .formatted(until.truncatedTo(ChronoUnit.SECONDS)));
+      step.time().sleep(Duration.ofSeconds(until.isAfter(now) ? 2 : 0));
+      now = step.time().now();
+      if (source.read().end() > end) {
+        throw serving("it has just archived more WAL");
+      }
+    } while (until.isAfter(now));
+  }
+}

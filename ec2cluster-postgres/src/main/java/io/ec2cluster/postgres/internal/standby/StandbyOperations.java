@@ -1,0 +1,64 @@
+package io.ec2cluster.postgres.internal.standby;
+
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.postgres.StandbyDetachOptions;
+import io.ec2cluster.postgres.StandbyPromoteOptions;
+import io.ec2cluster.postgres.StandbyStartOptions;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Change;
+import io.ec2cluster.spi.Operation;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.RoleEngine;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The {@code standby} commands. */
+public final class StandbyOperations {
+  /** Long enough for a task of the agent to end. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private StandbyOperations() {}
+
+  public static List<Operation<?>> all(
+      RoleEngine engine, Function<OperationContext, Server> servers) {
+    return List.of(
+        new Change<>(
+            "standby promote",
+            "Let this standby cluster replace its source, and keep that from starting again",
+            StandbyPromoteOptions.class,
+            (context, options) ->
+                new StandbyPromotion(engine, servers.apply(context), options).plan(),
+            any -> PATIENCE),
+        new Change<>(
+            "standby detach",
+            "Make this standby cluster an independent copy; its source is not touched",
+            StandbyDetachOptions.class,
+            (context, options) ->
+                new StandbyDetachment(engine, servers.apply(context), options).plan(),
+            any -> PATIENCE),
+        new Change<>(
+            "standby start",
+            "Make this cluster a read-only standby of postgres.standby.from",
+            StandbyStartOptions.class,
+            (context, options) -> new StandbyStart(engine, servers.apply(context), options).plan(),
+            any -> PATIENCE));
+  }
+
+  /** The answer to a command that has done its work before, or has none here. */
+  static Plan noStandby(Server server) throws InterruptedException {
+    Optional<String> replaced = new MarkWatch(server).look(false);
+    if (replaced.isPresent() || server.data().isEmpty()) {
+      throw new RefusedException(replaced.orElse("this node has no data: run 'ec2cluster init'"));
+    }
+    var _ = StandbySource.of(server);
+    server
+        .context()
+        .conclude(() ->
+            Optional.of(
+                server.context().cluster() + " is no standby any more: nothing was changed"));
+    return Plan.empty();
+  }
+}

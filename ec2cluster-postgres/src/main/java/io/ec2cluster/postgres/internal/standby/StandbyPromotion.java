@@ -1,0 +1,228 @@
+package io.ec2cluster.postgres.internal.standby;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.steps.EnginePresence;
+import io.ec2cluster.postgres.StandbyPromoteOptions;
+import io.ec2cluster.postgres.internal.backup.PgBackRest;
+import io.ec2cluster.postgres.internal.backup.SourceRepository;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import java.util.Optional;
+
+/**
+ * The plan of {@code standby promote}: judge the source → mark it → judge it again → catch up →
+ * promote → {@code init} → backup. A failure before the promotion takes the mark back.
+ */
+final class StandbyPromotion {
+  /**
+   * A source that has not stopped may have begun timelines of which the standby knows nothing. Two
+   * of one number would keep the clusters from ever following each other.
+   */
+  private static final int UNSEEN_TIMELINES = 10;
+
+  private final RoleEngine engine;
+  private final Server server;
+  private final StandbyEnd end;
+  private final boolean acceptsLoss;
+  private Optional<SourceVerdict> verdict = Optional.empty();
+  private boolean tried;
+  private boolean requested;
+  private boolean marked;
+
+  StandbyPromotion(RoleEngine engine, Server server, StandbyPromoteOptions options) {
+    this.engine = engine;
+    this.server = server;
+    this.end = new StandbyEnd(engine, server);
+    this.acceptsLoss = options.acceptDataLoss();
+  }
+
+  Plan plan() throws InterruptedException {
+    Optional<StandbySignal> signal = StandbySignal.find(server);
+    Optional<Departure> begun = Departure.find(server);
+    if (begun.equals(Optional.of(Departure.DETACHING))) {
+      throw new RefusedException(begun.get().unfinished());
+    }
+    StandbySource source =
+        signal.isPresent() ? StandbySource.of(server, signal.get()) : StandbySource.of(server);
+    Plan.Builder plan = Plan.builder();
+    new EnginePresence(server.context(), engine.node(server.context())).reportAtEndOf(plan);
+    if (signal.isPresent()) {
+      prepare(plan, source, signal.get());
+    } else if (begun.isEmpty()) {
+      return StandbyOperations.noStandby(server);
+    } else if (begun.get() == Departure.UNMARKED) {
+      return plan.step(
+              Step.named("mark the source")
+                  .description("Keep the source from starting as a primary")
+                  .action(step -> {
+                    markLate(source);
+                    Departure.end(server);
+                  }))
+          .build();
+    } else if (server.data().control().inRecovery()) {
+      // The server was killed between giving up its signal and beginning its timeline.
+      var _ = end.chooseTimeline(0, UNSEEN_TIMELINES);
+    }
+    return plan.steps(end.promoting())
+        .step(
+            Step.named("see that the source is marked")
+                .neededIf(() -> !marked)
+                .action(step -> {
+                  try {
+                    markLate(source);
+                  } catch (EnvironmentException | RefusedException failed) {
+                    step.notDone(
+                        "warning: " + Departure.UNMARKED.unfinished() + ". " + failed.getMessage());
+                  }
+                }))
+        .steps(
+            end.finishing(
+                this::finish,
+                "Point the clients here. In the old cluster, set postgres.standby.from to %s and run 'ec2cluster standby start'"
+                    .formatted(own())))
+        .build();
+  }
+
+  private void prepare(Plan.Builder plan, StandbySource source, StandbySignal signal)
+      throws InterruptedException {
+    SourceVerdict first = SourceVerdict.require(source, acceptsLoss);
+    int timeline =
+        end.chooseTimeline(
+            first.repository().map(SourceRepository::highestTimeline).orElse(0),
+            first.shutdown().isPresent() ? 1 : UNSEEN_TIMELINES);
+    plan.step(
+            Step.named("start the standby")
+                .description("Start the server, which does not answer")
+                .neededIf(() -> Replay.ask(server).isEmpty())
+                .action(step -> end.init()))
+        .step(
+            Step.named("mark the source")
+                .description(
+                    "Keep the source from starting as a primary, by a note in " + source.from())
+                .undo(step -> callOff(signal, step))
+                .action(step -> {
+                  Departure.CATCHING_UP.note(server);
+                  if (first.repository().isPresent()) {
+                    mark(signal, timeline, step);
+                  }
+                }))
+        .step(
+            Step.named("check the source again")
+                .description("Refuse a source that has started meanwhile, or still archives")
+                .action(step -> {
+                  first.requireQuiet(source, step);
+                  // A loss that was not foreseen has not been accepted either.
+                  verdict =
+                      Optional.of(
+                          SourceVerdict.require(source, acceptsLoss && first.shutdown().isEmpty()));
+                  if (first.repository().isPresent() != verdict.get().repository().isPresent()) {
+                    throw new EnvironmentException(
+                        source.from() + " answers only at times: run this again");
+                  }
+                }))
+        .step(
+            Step.named("catch up")
+                .description(
+                    first.shutdown().isPresent()
+                        ? "Apply the source's WAL up to its shutdown"
+                        : first.repository().isPresent()
+                            ? "Apply all WAL that the source has archived"
+                            : "Apply only the WAL that is here, because " + first.doubt())
+                .action(step -> {
+                  catchUp(source, step);
+                  requested = true;
+                }));
+  }
+
+  private void mark(StandbySignal signal, int timeline, StepContext step)
+      throws InterruptedException {
+    tried = true;
+    try {
+      SourceRepository.mark(
+          server, signal.from(), signal.stanza(), new Mark(own(), timeline).text());
+      marked = true;
+    } catch (EnvironmentException failed) {
+      if (!acceptsLoss) {
+        throw new EnvironmentException(
+            failed.getMessage()
+                + ". Let this cluster write the mark there (iam/standby.json), or add --accept-data-loss to go on without",
+            failed);
+      }
+      step.notDone(String.valueOf(failed.getMessage()));
+    }
+  }
+
+  /** Never replaces the mark of another standby. */
+  private void markLate(StandbySource source) throws InterruptedException {
+    SourceRepository repository = source.read();
+    String mark = repository.note(Site.REPLACED);
+    if (!repository.identity().equals(server.data().control().systemIdentifier())) {
+      throw new RefusedException(
+          "postgres.standby.from: found the backups of another cluster in "
+              + source.from()
+              + ", expected the source's");
+    }
+    if (mark.isBlank()) {
+      SourceRepository.mark(
+          server,
+          source.from(),
+          repository.stanza(),
+          new Mark(own(), server.data().newestHistory()).text());
+    }
+    marked = true;
+  }
+
+  private void catchUp(StandbySource source, StepContext step) throws InterruptedException {
+    SourceVerdict now = verdict.orElseThrow();
+    if (now.repository().isEmpty()) {
+      // Only a stop ends a fetch that hangs.
+      Departure.CUT_OFF.note(server);
+      end.stop(step);
+      end.init();
+      step.note("WAL that is only in the source's repository is lost: " + now.doubt());
+      return;
+    }
+    if (!source.settings().delay().isZero()) {
+      end.init();
+    }
+    new CatchUp(engine, server, now.repository().get()).run(now.shutdown(), step);
+    step.note(
+        now.shutdown().isPresent()
+            ? "the source has stopped cleanly, and nothing is lost"
+            : "all archived WAL is applied"
+                + Replay.ask(server)
+                    .flatMap(Replay::lastCommit)
+                    .map("; commits after %s are lost"::formatted)
+                    .orElse(""));
+  }
+
+  private void callOff(StandbySignal signal, StepContext step) throws InterruptedException {
+    if (requested) {
+      step.notDone("the source stays marked: run the same command again");
+      return;
+    }
+    if (tried
+        && Mark.isOwn(server, SourceRepository.read(server, signal.from()).note(Site.REPLACED))) {
+      SourceRepository.mark(server, signal.from(), signal.stanza(), "");
+    }
+    Departure.end(server);
+    end.init();
+  }
+
+  private void finish() {
+    if (marked) {
+      Departure.end(server);
+    } else {
+      Departure.UNMARKED.note(server);
+    }
+  }
+
+  private String own() {
+    return new PgBackRest(server).to();
+  }
+}

@@ -1,0 +1,297 @@
+package io.ec2cluster.postgres.internal.standby;
+
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.internal.commands.backup.RoleReset;
+import io.ec2cluster.internal.commands.role.InitialMoveToTable;
+import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.steps.DataEpoch;
+import io.ec2cluster.internal.primary.steps.EnginePresence;
+import io.ec2cluster.internal.primary.steps.LocalCandidate;
+import io.ec2cluster.internal.primary.steps.PoolMembers;
+import io.ec2cluster.postgres.StandbyStartOptions;
+import io.ec2cluster.postgres.internal.backup.PgBackRest;
+import io.ec2cluster.postgres.internal.backup.PostgresBackups;
+import io.ec2cluster.postgres.internal.backup.RestoredCopyIsolation;
+import io.ec2cluster.postgres.internal.backup.SourceRepository;
+import io.ec2cluster.postgres.internal.backup.WalReserve;
+import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
+import io.ec2cluster.postgres.internal.data.Rewind;
+import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
+import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.format.Lsn;
+import io.ec2cluster.postgres.internal.format.TimelineHistory;
+import io.ec2cluster.postgres.internal.replication.DivergenceCheck;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.role.NodeData;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.PrimaryLocation;
+import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Standing;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The plan of {@code standby start}: stop → make the data follow → take the role as a restore does
+ * → {@code init}. The data is used as it is if it can be, else rewound, else replaced by a backup.
+ */
+final class StandbyStart {
+  private final RoleEngine engine;
+  private final Server server;
+  private final OperationContext context;
+  private final StandbySource source;
+  private final StandbyStartOptions options;
+  private final EngineNode node;
+  private final RoleReset reset;
+
+  /** Whether this cluster has taken writes, and its repository does not say that it has ended. */
+  private boolean unmarked;
+
+  StandbyStart(RoleEngine engine, Server server, StandbyStartOptions options) {
+    this.engine = engine;
+    this.server = server;
+    this.context = server.context();
+    this.source = StandbySource.of(server);
+    this.options = options;
+    this.node = engine.node(context);
+    this.reset = new RoleReset(context, new LocalCandidate(context).of(node));
+  }
+
+  /**
+   * Whether {@code init} has to do this: on a new node of a cluster that takes no writes, or after
+   * a run that was cut off.
+   */
+  boolean isDue() throws InterruptedException {
+    if (StandbySignal.find(server).isPresent()) {
+      return !hasRole() && reset.isOpen();
+    }
+    return isEmpty()
+        && reset.isOpen()
+        && PoolMembers.read(context, node).others().isEmpty()
+        && takesNoWrites(server);
+  }
+
+  /** Whether this cluster was never promoted, or has been replaced since. */
+  static boolean takesNoWrites(Server server) throws InterruptedException {
+    return SourceRepository.Past.find(server).map(past -> !past.mark().isBlank()).orElse(true);
+  }
+
+  private boolean isEmpty() {
+    return node.data().kind() == NodeData.Kind.EMPTY;
+  }
+
+  private boolean hasRole() {
+    return reset
+        .record()
+        .filter(record ->
+            record.isOwnedBy(server.instanceId()) && !new DataEpoch(context).isOutdatedBy(record))
+        .isPresent();
+  }
+
+  Plan plan() throws InterruptedException {
+    new PgBackRest(server).require();
+    var _ = reset.require();
+    SourceRepository repository = source.read();
+    repository.requireSameVersion();
+    requireSource(repository);
+    Plan.Builder plan = Plan.builder();
+    if (Departure.find(server).isPresent() || Mark.isOwn(server, repository.note(Site.REPLACED))) {
+      plan.step(
+          Step.named("call the promotion off")
+              .description("Let the source start again")
+              .action(step -> callOff(repository)));
+    }
+    if (!follows(repository)) {
+      plan.steps(node.stop())
+          .step(
+              Step.named("make the data follow the source")
+                  .description(
+                      "Use %s as it is, rewind it, or keep it aside for a backup from %s"
+                          .formatted(server.data().path(), source.from()))
+                  .action(step -> follow(repository, step)))
+          .step(
+              Step.named("shut out older data")
+                  .description("Disarm failover and raise the epoch in " + context.names().record())
+                  .action(step -> new DataEpoch(context).write(reset.begin(false))))
+          .steps(reset.record().isEmpty() ? new InitialMoveToTable(context).steps() : List.of());
+    }
+    new EnginePresence(context, node).reportAtEndOf(plan);
+    return plan.step(
+            Step.named("start the standby")
+                .description("Start and publish this node as 'init' does")
+                .action(step -> {
+                  RoleReset.init(engine, context);
+                  context.conclude(() ->
+                      Optional.of(
+                          "%s is a read-only standby of %s, with that cluster's users and passwords. 'ec2cluster status' shows its lag"
+                              .formatted(context.names().primary(), source.from())));
+                }))
+        .build();
+  }
+
+  private void requireSource(SourceRepository repository) throws InterruptedException {
+    Optional<String> identity = node.data().identity();
+    if (identity.isPresent() && !identity.get().equals(repository.identity())) {
+      throw new RefusedException(
+          "%s holds the backups of another cluster: their system identifier is %s, that of %s is %s. Correct postgres.standby.from, or move the data away"
+              .formatted(
+                  source.from(), repository.identity(), server.data().path(), identity.get()));
+    }
+    boolean standby = StandbySignal.find(server).isPresent();
+    Optional<Departure> leaving = Departure.find(server);
+    if (leaving.isPresent() && (!standby || leaving.get() == Departure.DETACHING)) {
+      throw new RefusedException(leaving.get().unfinished());
+    }
+    String mark = repository.note(Site.REPLACED);
+    if (Mark.isOwn(server, mark) && !standby) {
+      throw new RefusedException(
+          "this cluster has replaced %s, which has not been promoted since. Nothing overrides this: run 'ec2cluster standby start' there"
+              .formatted(source.from()));
+    }
+    if (!mark.isBlank() && !Mark.isOwn(server, mark)) {
+      throw new RefusedException(StandbyLag.replacedSource(mark));
+    }
+    if (!standby) {
+      requireReplaced(repository);
+    }
+  }
+
+  /** Only the source's mark shows that this cluster's own changes are not wanted any more. */
+  private void requireReplaced(SourceRepository repository) throws InterruptedException {
+    Optional<SourceRepository.Past> past = SourceRepository.Past.find(server);
+    Optional<Mark> mark = past.flatMap(found -> Mark.parse(found.mark()));
+    if (mark.isPresent() && repository.history().timeline() < mark.get().timeline()) {
+      throw new RefusedException(
+          "%s has nothing from after the promotion yet: let 'ec2cluster standby promote' finish there, then run this again"
+              .formatted(source.from()));
+    }
+    boolean unused =
+        past.isEmpty() && isEmpty() && PoolMembers.read(context, node).others().isEmpty();
+    if (mark.isEmpty() && !unused && !options.acceptDataLoss()) {
+      throw new RefusedException(
+          "no standby has marked this cluster as replaced, so this discards every change that %s lacks. Nothing was changed; add --accept-data-loss if you mean that"
+              .formatted(source.from()));
+    }
+    unmarked = past.isPresent() && mark.isEmpty();
+  }
+
+  private void callOff(SourceRepository repository) throws InterruptedException {
+    if (Mark.isOwn(server, repository.note(Site.REPLACED))) {
+      SourceRepository.mark(server, source.from(), repository.stanza(), "");
+    }
+    Departure.end(server);
+  }
+
+  private boolean follows(SourceRepository repository) throws InterruptedException {
+    return !options.reclone()
+        && hasRole()
+        && StandbySignal.find(server).equals(Optional.of(signal(repository)))
+        && Replay.ask(server)
+            .filter(replay -> replay.obstacle(server, repository).isEmpty())
+            .isPresent();
+  }
+
+  private StandbySignal signal(SourceRepository repository) {
+    return new StandbySignal(source.from(), repository.stanza());
+  }
+
+  private void follow(SourceRepository repository, StepContext step) throws InterruptedException {
+    if (unmarked) {
+      // A node that replaces this one has to become a standby too, and must not restore.
+      new PostgresBackups(() -> server)
+          .note(Site.REPLACED, new Mark(source.from(), repository.history().timeline()).text());
+    }
+    StagedDataDirectory.Filling finish =
+        data -> {
+          RestoredCopyIsolation.applyToSettings(server, data, step);
+          signal(repository).write(server, data);
+        };
+    if (!isEmpty()) {
+      Optional<String> obstacle =
+          options.reclone()
+              ? Optional.of("--reclone asks for a fresh copy")
+              : reuse(repository, step);
+      if (obstacle.isEmpty()) {
+        finish.fill(server.data().path());
+        return;
+      }
+      step.note(obstacle.get());
+    }
+    repository.install(finish, step);
+  }
+
+  /** Why the data here cannot be used; empty once it can. */
+  private Optional<String> reuse(SourceRepository repository, StepContext step)
+      throws InterruptedException {
+    String why = server.data().path() + " was being rewound";
+    if (!server.data().isRewinding()) {
+      Optional<String> diverged = divergence(repository);
+      if (diverged.isEmpty()) {
+        return repository.leadsOn(server.data().control().knownEnd())
+                || server.data().isRestoredBackup()
+            ? Optional.empty()
+            : Optional.of(source.from() + " no longer has the WAL that this data needs");
+      }
+      why = server.data().path() + " " + diverged.get();
+    }
+    if (source.members().isEmpty()) {
+      return Optional.of(why + ", and a rewind needs postgres.standby.stream");
+    }
+    new WalReserve(server).release(step).ifPresent(step::note);
+    return new Rewind(
+            server, primary(), count -> step.note("commits that only this cluster had: " + count))
+        .withArchive(name ->
+            repository.endFrom(new Lsn(repository.number(name) * repository.segmentSize()))
+                >= repository.end())
+        .run(() -> divergence(repository), step)
+        .map((why + ", and pg_rewind cannot bring it back: ")::concat);
+  }
+
+  private Optional<String> divergence(SourceRepository repository) throws InterruptedException {
+    ControlFile control = server.data().control();
+    TimelineHistory history = repository.history();
+    Role madeFor = server.data().preparedRole();
+    if (madeFor == Role.REPLICA
+        && control.knownTimeline() >= history.timeline()
+        && StandbySignal.find(server).isPresent()) {
+      // A stream is ahead of the archive.
+      return Optional.empty();
+    }
+    Lsn end = new Lsn((repository.end() + 1) * repository.segmentSize());
+    return DivergenceCheck.divergence(
+        control,
+        madeFor,
+        server.data().isRestoredBackup(),
+        new ReplicationConnection.Identity(repository.identity(), history.timeline(), end),
+        history);
+  }
+
+  private PrimaryLocation primary() throws InterruptedException {
+    Map<Member, Standing> answers = source.ask();
+    return answers.keySet().stream()
+        .filter(member -> answers.get(member).isPrimary())
+        .findFirst()
+        .map(member ->
+            new PrimaryLocation(
+                member.instanceId(),
+                member.host(),
+                member.port(),
+                Optional.empty(),
+                Optional.empty()))
+        .orElseThrow(() ->
+            new EnvironmentException(
+                "a rewind needs the source's primary (%s). Run this again, or add --reclone for a fresh copy from the repository"
+                    .formatted(
+                        answers.values().stream()
+                            .map(Standing::description)
+                            .collect(Collectors.joining("; ")))));
+  }
+}
