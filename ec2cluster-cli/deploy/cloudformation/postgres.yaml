@@ -121,6 +121,26 @@ Parameters:
     Default: latest
     AllowedPattern: latest|[0-9-]{10}T[0-9:.]{8,}(Z|[+-][0-9:]+)
     Description: With RestoreFrom, latest or a time such as 2026-01-31T12:00:00Z.
+  StandbyOf:
+    Type: String
+    Default: ""
+    AllowedPattern: (s3://[a-z0-9.-]+(/[A-Za-z0-9_.=+@-]+)+)?
+    Description: Backups that a new stack of one node follows, as s3://BUCKET/CLUSTER (docs/operate/standby.md).
+  StandbyRegion:
+    Type: String
+    Default: ""
+    AllowedPattern: "[a-z0-9-]*"
+    Description: Their region; empty for this one.
+  StandbyStream:
+    Type: String
+    Default: ""
+    AllowedPattern: "[a-z0-9.-]*"
+    Description: The primary name to stream from; empty for none.
+  StandbyDelay:
+    Type: String
+    Default: 0s
+    AllowedPattern: "[0-9]+[smhd]"
+    Description: How long a commit waits there.
   Failover:
     Type: String
     Default: automatic
@@ -198,6 +218,7 @@ Conditions:
   HasReplicas: !Not [!Equals [!Ref InstanceCount, 1]]
   HasFewNodes: !Or [!Equals [!Ref InstanceCount, 1], !Equals [!Ref InstanceCount, 2], !Equals [!Ref InstanceCount, 3]]
   Restores: !Not [!Equals [!Ref RestoreFrom, ""]]
+  Standby: !Not [!Equals [!Ref StandbyOf, ""]]
   MakesDynamoDbEndpoint: !Not [!Equals [!Ref DynamoDbEndpointRouteTables, ""]]
   MakesS3Endpoint: !Not [!Equals [!Ref S3EndpointRouteTables, ""]]
 
@@ -728,6 +749,22 @@ Resources:
                     - !Sub ["arn:${AWS::Partition}:s3:::${Name}", Name: !Select [2, !Split [/, !Sub "${RestoreFrom}//"]]]
                     - !Sub ["arn:${AWS::Partition}:s3:::${Path}/*", Path: !Join ["", !Split ["s3://", !Ref RestoreFrom]]]
                 - !Ref AWS::NoValue
+              - !If
+                - Standby
+                - Sid: FollowTheSource
+                  Effect: Allow
+                  Action: ["s3:GetObject", "s3:ListBucket"]
+                  Resource:
+                    - !Sub ["arn:${AWS::Partition}:s3:::${Name}", Name: !Select [2, !Split [/, !Sub "${StandbyOf}//"]]]
+                    - !Sub ["arn:${AWS::Partition}:s3:::${Path}/*", Path: !Join ["", !Split ["s3://", !Ref StandbyOf]]]
+                - !Ref AWS::NoValue
+              - !If
+                - Standby
+                - Sid: MarkTheSource
+                  Effect: Allow
+                  Action: s3:PutObject
+                  Resource: !Sub ["arn:${AWS::Partition}:s3:::${Path}/archive/*/ec2cluster.replaced", Path: !Join ["", !Split ["s3://", !Ref StandbyOf]]]
+                - !Ref AWS::NoValue
               - Sid: KeepTheLogs
                 Effect: Allow
                 Action: ["logs:CreateLogGroup", "logs:CreateLogStream", "logs:PutLogEvents", "logs:PutRetentionPolicy"]
@@ -879,6 +916,7 @@ Resources:
                 application_secret=$GROUP/app admin_secret=ec2cluster/$GROUP/users/admin certificate_names='' member_label=node
                 extra_packages='${ExtraPackages}' failover='${Failover}' restore_from='${RestoreFrom}' restore_to='${RestoreTo}'
                 postgres_version='${PostgresVersion}' pooler='${Pooler}'
+                standby_of='${StandbyOf}' standby_region='${StandbyRegion}' standby_stream='${StandbyStream}' standby_delay='${StandbyDelay}'
                 # Generated from deploy/install.sh
                 fetch() {
                   case $1 in
@@ -887,7 +925,6 @@ Resources:
                   esac
                   echo "$2  $3" | sha256sum --check --quiet -
                 }
-                # The image's own updates may hold a lock, and a mirror may fail for a moment.
                 apt_get() {
                   for pause in 5 30 0; do
                     DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 "$@" && return
@@ -896,7 +933,6 @@ Resources:
                   done
                   return 1
                 }
-                # On Amazon Linux the SSM Agent updates itself at the first boot, and dnf does not wait for rpm's lock.
                 dnf_install() {
                   for pause in 5 10 15 30 60 60 0; do
                     dnf -y -q install "$@" && return
@@ -904,9 +940,7 @@ Resources:
                   done
                   return 1
                 }
-                # Debian removes suites that its images name, such as backports. An installation fails if it needs one.
                 apt_update() { apt-get -qq update || true; }
-                # Amazon Linux has the AWS CLI already, and Ubuntu 24.04 has no package of it.
                 install_aws_cli() {
                   if command -v aws >/dev/null; then
                     return
@@ -920,7 +954,6 @@ Resources:
                     rm -r "$work"
                   fi
                 }
-                # An image's own Java 25 is kept. Debian 12 has none to offer, so it gets Amazon's.
                 install_java() {
                   if grep -qs '^JAVA_VERSION="25' /usr/lib/jvm/*/release; then
                     return
@@ -935,7 +968,6 @@ Resources:
                     apt_get install openjdk-25-jre-headless
                   fi
                 }
-                # install_program URL SUM: installs Java and the package or the jar, and loads the functions of its set-up.sh.
                 install_program() {
                   install_java
                   work=$(mktemp -d)
@@ -960,7 +992,6 @@ Resources:
                   logs create-log-group && logs put-retention-policy --retention-in-days 30
                   logs create-log-stream --log-stream-name "$instance/$1" || true
                 }
-                # send_log STREAM [CHEAPER WAY]: the end of its input, without passwords.
                 send_log() {
                   local events put code=0
                   events=$(mktemp)
@@ -983,7 +1014,6 @@ Resources:
                 imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
                 token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
                 instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
-                # A hook begins a moment after its cause.
                 complete_hook() {
                   for _ in 1 2 3 4 5 6; do
                     aws autoscaling complete-lifecycle-action --auto-scaling-group-name "$GROUP" --instance-id "$instance" \
@@ -992,12 +1022,10 @@ Resources:
                   done
                   return 1
                 }
-                # Only a stack that waits for the instance accepts it. Terraform has no stack: it waits until the instances are in service.
                 signal() {
                   [ -z "$stack" ] || aws cloudformation signal-resource --stack-name "$stack" --logical-resource-id Group \
                     --unique-id "$instance" --status "$1" || true
                 }
-                # The group tries again and again, so a node that never got data takes its empty volume with it.
                 abandon() {
                   set +e
                   echo 'the set-up has failed, see above: the launch is abandoned' >&2
@@ -1008,7 +1036,6 @@ Resources:
                   signal FAILURE
                   complete_hook arrival ABANDON && complete_hook departure CONTINUE
                 }
-                # Not where this is run again by hand: that node may hold data.
                 [ -e /var/lib/ec2cluster ] || trap abandon EXIT
                 if command -v dnf >/dev/null; then
                   dnf_install unzip

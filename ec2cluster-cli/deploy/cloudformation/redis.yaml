@@ -1,7 +1,7 @@
 # Generated from postgres.yaml by deploy/generate: make changes there.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-
-  A group of instances that becomes one Redis cluster: a primary and its replicas (ec2cluster). docs/engines/redis.md says what it
+  A group of instances that becomes one Redis cluster: a primary and its replicas (ec2cluster). docs/operate/redis.md says what it
   does, docs/operate/aws.md what this template makes of it.
 
 Parameters:
@@ -888,7 +888,6 @@ Resources:
                   esac
                   echo "$2  $3" | sha256sum --check --quiet -
                 }
-                # The image's own updates may hold a lock, and a mirror may fail for a moment.
                 apt_get() {
                   for pause in 5 30 0; do
                     DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 "$@" && return
@@ -897,7 +896,6 @@ Resources:
                   done
                   return 1
                 }
-                # On Amazon Linux the SSM Agent updates itself at the first boot, and dnf does not wait for rpm's lock.
                 dnf_install() {
                   for pause in 5 10 15 30 60 60 0; do
                     dnf -y -q install "$@" && return
@@ -905,9 +903,7 @@ Resources:
                   done
                   return 1
                 }
-                # Debian removes suites that its images name, such as backports. An installation fails if it needs one.
                 apt_update() { apt-get -qq update || true; }
-                # Amazon Linux has the AWS CLI already, and Ubuntu 24.04 has no package of it.
                 install_aws_cli() {
                   if command -v aws >/dev/null; then
                     return
@@ -921,7 +917,6 @@ Resources:
                     rm -r "$work"
                   fi
                 }
-                # An image's own Java 25 is kept. Debian 12 has none to offer, so it gets Amazon's.
                 install_java() {
                   if grep -qs '^JAVA_VERSION="25' /usr/lib/jvm/*/release; then
                     return
@@ -936,7 +931,6 @@ Resources:
                     apt_get install openjdk-25-jre-headless
                   fi
                 }
-                # install_program URL SUM: installs Java and the package or the jar, and loads the functions of its set-up.sh.
                 install_program() {
                   install_java
                   work=$(mktemp -d)
@@ -961,7 +955,6 @@ Resources:
                   logs create-log-group && logs put-retention-policy --retention-in-days 30
                   logs create-log-stream --log-stream-name "$instance/$1" || true
                 }
-                # send_log STREAM [CHEAPER WAY]: the end of its input, without passwords.
                 send_log() {
                   local events put code=0
                   events=$(mktemp)
@@ -984,7 +977,6 @@ Resources:
                 imds=$(printenv AWS_EC2_METADATA_SERVICE_ENDPOINT || echo http://169.254.169.254)
                 token=$(curl -fsS --retry 5 --noproxy '*' -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$imds/latest/api/token")
                 instance=$(curl -fsS --retry 5 --noproxy '*' -H "X-aws-ec2-metadata-token: $token" "$imds/latest/meta-data/instance-id")
-                # A hook begins a moment after its cause.
                 complete_hook() {
                   for _ in 1 2 3 4 5 6; do
                     aws autoscaling complete-lifecycle-action --auto-scaling-group-name "$GROUP" --instance-id "$instance" \
@@ -993,12 +985,10 @@ Resources:
                   done
                   return 1
                 }
-                # Only a stack that waits for the instance accepts it. Terraform has no stack: it waits until the instances are in service.
                 signal() {
                   [ -z "$stack" ] || aws cloudformation signal-resource --stack-name "$stack" --logical-resource-id Group \
                     --unique-id "$instance" --status "$1" || true
                 }
-                # The group tries again and again, so a node that never got data takes its empty volume with it.
                 abandon() {
                   set +e
                   echo 'the set-up has failed, see above: the launch is abandoned' >&2
@@ -1009,7 +999,6 @@ Resources:
                   signal FAILURE
                   complete_hook arrival ABANDON && complete_hook departure CONTINUE
                 }
-                # Not where this is run again by hand: that node may hold data.
                 [ -e /var/lib/ec2cluster ] || trap abandon EXIT
                 if command -v dnf >/dev/null; then
                   dnf_install unzip

@@ -6,7 +6,7 @@ locals {
 
   # The documented policies, with their placeholders replaced.
   documented = {
-    for name in [var.engine, "member-names", "failover", "backup", "cluster-config", "ssm-agent"] :
+    for name in [var.engine, "member-names", "failover", "backup", "cluster-config", "ssm-agent", "standby"] :
     name => replace(file("${path.module}/../iam/${name}.json"), "arn:aws:", "${local.arn}:")
   }
   policies = merge(
@@ -20,6 +20,10 @@ locals {
       node           = jsonencode({ Version = "2012-10-17", Statement = concat(local.node_statements, local.authority_statements, local.program_statements, local.topic_statements, local.restore_statements) })
     },
     var.ssm_agent ? { ssm-agent = local.documented.ssm-agent } : {},
+    {
+      for place in regexall("^s3://([^/]+)/(.*)", var.standby.of) :
+      "standby" => replace(replace(local.documented.standby, "PREFIX", place[1]), "BUCKET", place[0])
+    },
   )
 
   # What the user data and the departure need besides.

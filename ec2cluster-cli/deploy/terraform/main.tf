@@ -70,6 +70,10 @@ locals {
     restore_to         = var.restore_to
     ssm_agent          = var.ssm_agent ? "install" : "none"
     stack              = ""
+    standby_delay      = var.standby.delay
+    standby_of         = var.standby.of
+    standby_region     = var.standby.region
+    standby_stream     = var.standby.stream
     table              = aws_dynamodb_table.heartbeats.name
     url_suffix         = data.aws_partition.current.dns_suffix
     zone               = local.zone

@@ -369,6 +369,28 @@ variable "restore_to" {
   }
 }
 
+variable "standby" {
+  description = "Postgres: the backups that a new cluster of one node follows, as s3://BUCKET/NAME; their region; the primary name to stream from; and how long a commit waits."
+  type = object({
+    of     = optional(string, "")
+    region = optional(string, "")
+    stream = optional(string, "")
+    delay  = optional(string, "0s")
+  })
+  default  = {}
+  nullable = false
+
+  validation {
+    condition     = can(regex("^(s3://[a-z0-9.-]+(/[A-Za-z0-9_.=+@-]+)+)?$", var.standby.of)) && (var.standby.of == "" || var.engine == "postgres")
+    error_message = "Expected of = s3://BUCKET/NAME, without a slash at the end, and the engine postgres."
+  }
+
+  validation {
+    condition     = can(regex("^[a-z0-9-]* [a-z0-9.-]* [0-9]+[smhd]$", "${var.standby.region} ${var.standby.stream} ${var.standby.delay}"))
+    error_message = "Expected a region such as eu-west-1, a host name as stream, and a delay such as 4h."
+  }
+}
+
 variable "certificates" {
   description = "Whether each node gets a certificate of the cluster's own authority. Read 'Certificates' in docs/operate/security.md before you change it."
   type        = bool

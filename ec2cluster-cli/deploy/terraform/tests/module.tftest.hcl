@@ -265,6 +265,24 @@ run "alarms_growth_and_restore" {
   }
 }
 
+run "standby" {
+  command = plan
+
+  variables {
+    instance_count = 1
+    standby        = { of = "s3://east/maindb", region = "eu-west-1" }
+  }
+
+  assert {
+    condition     = [for one in jsondecode(local.policies.standby).Statement : one.Resource if one.Action == "s3:PutObject"] == ["arn:aws-cn:s3:::east/maindb/archive/*/ec2cluster.replaced"]
+    error_message = "A standby must be allowed to write only its mark into the source's bucket."
+  }
+  assert {
+    condition     = strcontains(local.user_data, "standby_of='s3://east/maindb'\nstandby_region='eu-west-1'")
+    error_message = "The user data must name the source."
+  }
+}
+
 run "load_balancer" {
   command = plan
 
