@@ -39,6 +39,17 @@ public final class VerifySteps {
       """
           .formatted(WritablePrimaryCheck.READ_ONLY);
 
+  /**
+   * From version 15 on the checkpointer starts during recovery, and then sleeps until its first
+   * checkpoint without regard to {@code archive_timeout}. A reload wakes it.
+   */
+  private static final String WAKE_CHECKPOINTER =
+      """
+      SELECT count(pg_reload_conf()) WHERE current_setting('archive_mode') <> 'off'
+        AND pg_conf_load_time() <= pg_postmaster_start_time()
+        AND now() - pg_postmaster_start_time() < current_setting('checkpoint_timeout')::interval;
+      """;
+
   /** After that, it is worth asking whether the primary still has the WAL. */
   private static final Duration USUAL_WAIT = Duration.ofSeconds(5);
 
@@ -113,11 +124,11 @@ public final class VerifySteps {
    */
   private List<List<String>> write(StepContext step) throws InterruptedException {
     try {
-      return server.sql().rows(WRITE);
+      return server.sql().rows(WRITE + WAKE_CHECKPOINTER);
     } catch (EnvironmentException notYet) {
       PromotionLoginRefusals probe = new PromotionLoginRefusals(server, step);
       server.awaitStart(step, "the server to leave recovery", probe::hasLeftRecovery);
-      return server.sql().rows(WRITE);
+      return server.sql().rows(WRITE + WAKE_CHECKPOINTER);
     }
   }
 
