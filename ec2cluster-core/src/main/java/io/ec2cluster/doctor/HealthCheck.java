@@ -133,6 +133,9 @@ public enum HealthCheck {
   BACKUP_GAP(Severity.WARNING, "see 'ec2cluster backup list'"),
   /** A restore cannot run beside the present data, for lack of room or because of tablespaces. */
   RESTORE_LIMITED(Severity.WARNING, "remove that cause, or plan to restore on a node without data"),
+  /** A standby cluster has been promoted in this one's place. */
+  CLUSTER_REPLACED(Severity.PROBLEM, "keep its clients away, and run 'ec2cluster standby start'"),
+
   /** A standby cluster lags by more than it may, or cannot follow its source. */
   STANDBY_BEHIND(Severity.PROBLEM, "read its server's log, and run 'ec2cluster standby start'"),
 

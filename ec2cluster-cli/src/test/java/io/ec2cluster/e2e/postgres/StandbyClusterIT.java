@@ -11,6 +11,7 @@ import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.postgres.TwoSites.Site;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolResult;
+import io.ec2cluster.e2e.support.ToolRun;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +101,7 @@ class StandbyClusterIT {
     assertThat(east.run("init").expect(3).errors()).as("a mark that was seen").contains(REPLACED);
     east.backed.reachArchive(true);
 
-    east.nodes.run(replica, "leave").expect(0);
+    east.nodes.run(replica, "leave", "--allow-empty", "--deadline", "1s").expect(0);
     east.follow(east.node, west, west.stream(west.node));
     assertThat(east.run("standby", "start").expect(0).toString())
         .contains("rewound", "only this cluster had: 1");
@@ -123,7 +124,9 @@ class StandbyClusterIT {
     sites.start(east.stream(east.node, second));
     east.nodes.init(second).expect(0);
 
+    ToolRun successor = east.nodes.start(second, "promote", "--await-offer", "2m");
     east.run("handover").expect(0);
+    successor.await().expect(0);
     east.nodes.sql(second, "INSERT INTO kept VALUES (2)");
     west.awaitRows("1,2");
     east.awaitRows("1,2");
@@ -243,7 +246,7 @@ class StandbyClusterIT {
     west.follow(replica, east, "");
     west.nodes.init(replica).expect(0);
     west.nodes.assertReplicates(next, List.of(replica));
-    west.nodes.run(replica, "leave").expect(0);
+    west.nodes.run(replica, "leave", "--allow-empty", "--deadline", "1s").expect(0);
     west.nodes.kill(next);
     Node last = west.node(24);
     west.follow(last, east, "");

@@ -50,6 +50,7 @@ public record BackupHealth(
    * @param faults why the backups cannot be relied on
    * @param notices the gaps that faults have left
    * @param room the bytes that a restore of the newest backup needs
+   * @param replaced what to say if a standby cluster has left its mark
    */
   public record Findings(
       Optional<Instant> last,
@@ -59,7 +60,8 @@ public record BackupHealth(
       boolean restorable,
       List<String> faults,
       List<String> notices,
-      long room) {}
+      long room,
+      Optional<String> replaced) {}
 
   /**
    * Asks the repository and the engine.
@@ -92,6 +94,7 @@ public record BackupHealth(
       Findings listed =
           known.orElseGet(() -> summary(repository, Interruptible.ask(repository::list)));
       found = Optional.of(listed);
+      listed.replaced().map(HealthCheck.CLUSTER_REPLACED::saying).ifPresent(failed::add);
       listed
           .last()
           .or(() -> record.map(RoleRecord::claimedAt))
@@ -137,7 +140,7 @@ public record BackupHealth(
     Optional<Instant> trialDue = new TrialRestore(repository).due(inventory);
     List<String> faults = new ArrayList<>();
     repository.otherWriter(inventory).ifPresent(faults::add);
-    repository.replaced(inventory).ifPresent(faults::add);
+
     if (last.isPresent() && !coverage.latest()) {
       faults.add(
           "the latest state cannot be restored, because %s: run 'ec2cluster backup now' on the primary"
@@ -176,7 +179,8 @@ public record BackupHealth(
         coverage.latest(),
         List.copyOf(faults),
         notices,
-        last.map(BackupRepository::roomFor).orElse(0L));
+        last.map(BackupRepository::roomFor).orElse(0L),
+        repository.replaced(inventory));
   }
 
   /** When the newest backup ended. */

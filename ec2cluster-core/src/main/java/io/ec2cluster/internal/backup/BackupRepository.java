@@ -50,16 +50,16 @@ public record BackupRepository(OperationContext context, Backups backups, String
       throw new UsageException(
           "backup.to: found nothing, expected where the backups are kept, such as backup: {to: s3://BUCKET/PREFIX}");
     }
-    if (Site.isStandby(engine.node(context))) {
+    Optional<BackupRepository> found = find(context);
+    if (found.isEmpty() && Site.isStandby(engine.node(context))) {
       throw new RefusedException(
           "this is a standby cluster, which has no backups of its own: run this in its source, or 'ec2cluster standby promote' or 'ec2cluster standby detach' first");
     }
-    return find(context)
-        .orElseThrow(() ->
-            new UsageException(
-                "backup.to: found it set, but the engine '"
-                    + engine.id()
-                    + "' has no backups. Remove it"));
+    return found.orElseThrow(() ->
+        new UsageException(
+            "backup.to: found it set, but the engine '"
+                + engine.id()
+                + "' has no backups. Remove it"));
   }
 
   /** A quick look at {@code backup.to}. */

@@ -111,6 +111,13 @@ final class Phases {
                   phase("replace the data", "lock the node"),
               phase("start the restored primary", "start the restored primary"),
                   phase("take a backup", "take a backup"));
+      case "standby start" ->
+          List.of(phase("prepare the data"), phase("start the standby", "start the standby"));
+      case "standby promote", "standby detach" ->
+          List.of(
+              phase("leave the source"),
+              phase("promote the standby", "prepare the repository", "promote postgres"),
+              phase("take a backup", "take a backup"));
       case "migrate switch" ->
           List.of(
               phase("prepare the switch"),

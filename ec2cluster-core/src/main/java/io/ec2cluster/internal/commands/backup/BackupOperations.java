@@ -209,7 +209,7 @@ public final class BackupOperations {
       take(repository, false, RoleSteps.readRecord(repository.context()), listed, step);
     } catch (EnvironmentException failed) {
       step.notDone(
-          "the restored data has no backup yet, so run 'ec2cluster backup now' soon: "
+          "the new data has no backup yet, so run 'ec2cluster backup now' soon: "
               + failed.getMessage());
     }
   }

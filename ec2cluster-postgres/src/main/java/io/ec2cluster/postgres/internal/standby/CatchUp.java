@@ -36,7 +36,7 @@ record CatchUp(RoleEngine engine, Server server, SourceRepository source) {
                 .formatted(position));
       }
       step.progress(
-          "applying the source's WAL: %d files are left"
+          "applying the source's WAL; files left: %d"
               .formatted(Math.max(1, end - source.segmentOf(position))));
       hurry(now);
       step.time().sleep(Duration.ofMillis(200));

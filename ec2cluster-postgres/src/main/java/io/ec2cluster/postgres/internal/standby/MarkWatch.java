@@ -39,7 +39,8 @@ final class MarkWatch {
 
   /** The objection to a primary here. */
   Optional<String> look(boolean clientsWait) throws InterruptedException {
-    if (!program.isOn() || server.data().isEmpty()) {
+    // Data that has no such folder beside it has not been this cluster's yet.
+    if (!program.isOn() || Files.notExists(program.folder()) || server.data().isEmpty()) {
       return Optional.empty();
     }
     if (clientsWait && isYoungerThan(RECENT)) {
@@ -58,7 +59,7 @@ final class MarkWatch {
           .progress()
           .progress(
               "whether a standby cluster has replaced this one is not known: "
-                  + unknown.getMessage());
+                  + String.valueOf(unknown.getMessage()).lines().findFirst().orElse(""));
       if (clientsWait) {
         remember(remembered());
       }

@@ -68,7 +68,10 @@ record Replay(
    * Why the archive can never bring the server to the source's latest state. Its timeline is that
    * of its newest segment, because SQL learns of a new one only at the next restart point.
    */
-  Optional<String> obstacle(Server server, SourceRepository source) {
+  Optional<String> obstacle(Server server, SourceRepository source) throws InterruptedException {
+    if (!source.identity().equals(server.data().control().systemIdentifier())) {
+      return Optional.of("its source has other data now, as after a major upgrade");
+    }
     int timeline = Integer.parseInt(Iterables.getLast(segments(server), "00000001"), 0, 8, 16);
     TimelineHistory history = source.history();
     if (timeline < history.timeline()

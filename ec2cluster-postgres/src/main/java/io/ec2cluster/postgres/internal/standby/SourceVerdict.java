@@ -80,7 +80,8 @@ record SourceVerdict(
     if (!mark.isBlank() && !Mark.isOwn(server, mark)) {
       throw new RefusedException(StandbyLag.replacedSource(mark));
     }
-    Optional<String> obstacle = replay.flatMap(now -> now.obstacle(server, repository));
+    Optional<String> obstacle =
+        replay.isPresent() ? replay.get().obstacle(server, repository) : Optional.empty();
     if (obstacle.isPresent()) {
       throw new RefusedException(
           "this standby cannot get the source's last changes, because %s. Run 'ec2cluster standby start --reclone' first"

@@ -85,14 +85,25 @@ final class StandbyEnd {
   }
 
   /** After the first of these steps there is no way back. */
-  List<Step> promoting() {
-    List<Step> steps = new ArrayList<>(List.of(new PostgresBackups(() -> server).preparation()));
+  List<Step> promoting() throws InterruptedException {
+    List<Step> steps = new ArrayList<>();
+    if (isPromotedAndDown()) {
+      // After a reboot, only init gets a write lease.
+      steps.add(Step.named("start the promoted server").action(step -> init()));
+    }
+    steps.add(new PostgresBackups(() -> server).preparation());
     steps.addAll(promotion.steps());
     steps.add(
         Step.named("remove this cluster's own mark")
             .description("Let this cluster start as a primary again, if it was replaced before")
             .action(step -> new MarkWatch(server).remove()));
     return steps;
+  }
+
+  private boolean isPromotedAndDown() throws InterruptedException {
+    return server.processes().postmaster().isEmpty()
+        && server.data().preparedRole() == Role.PRIMARY
+        && !server.data().control().inRecovery();
   }
 
   /** Makes it an ordinary cluster, with its own users' passwords and a backup. */
@@ -112,7 +123,7 @@ final class StandbyEnd {
               context.conclude(() ->
                   Optional.of(
                       context.names().primary()
-                          + " takes writes, and its declared users have this cluster's passwords. "
+                          + " takes writes; users with a password reference have this cluster's secrets now. "
                           + conclusion));
             }));
     return steps;

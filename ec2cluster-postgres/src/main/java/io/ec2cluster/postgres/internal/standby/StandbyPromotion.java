@@ -29,6 +29,7 @@ final class StandbyPromotion {
   private final Server server;
   private final StandbyEnd end;
   private final boolean acceptsLoss;
+  private final boolean resumes;
   private Optional<SourceVerdict> verdict = Optional.empty();
   private boolean tried;
   private boolean requested;
@@ -39,6 +40,7 @@ final class StandbyPromotion {
     this.server = server;
     this.end = new StandbyEnd(engine, server);
     this.acceptsLoss = options.acceptDataLoss();
+    this.resumes = Departure.find(server).isPresent();
   }
 
   Plan plan() throws InterruptedException {
@@ -187,7 +189,7 @@ final class StandbyPromotion {
       step.note("WAL that is only in the source's repository is lost: " + now.doubt());
       return;
     }
-    if (!source.settings().delay().isZero()) {
+    if (resumes || !source.settings().delay().isZero()) {
       end.init();
     }
     new CatchUp(engine, server, now.repository().get()).run(now.shutdown(), step);

@@ -191,12 +191,12 @@ final class StandbyStart {
   }
 
   private boolean follows(SourceRepository repository) throws InterruptedException {
+    Optional<Replay> replay = Replay.ask(server);
     return !options.reclone()
         && hasRole()
         && StandbySignal.find(server).equals(Optional.of(signal(repository)))
-        && Replay.ask(server)
-            .filter(replay -> replay.obstacle(server, repository).isEmpty())
-            .isPresent();
+        && replay.isPresent()
+        && replay.get().obstacle(server, repository).isEmpty();
   }
 
   private StandbySignal signal(SourceRepository repository) {
