@@ -1,7 +1,7 @@
 # Generated from postgres.yaml by deploy/generate: make changes there.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-
-  A group of instances that becomes one Redis cluster: a primary and its replicas (ec2cluster). docs/operate/redis.md says what it
+  A group of instances that becomes one Redis cluster: a primary and its replicas (ec2cluster). docs/engines/redis.md says what it
   does, docs/operate/aws.md what this template makes of it.
 
 Parameters:

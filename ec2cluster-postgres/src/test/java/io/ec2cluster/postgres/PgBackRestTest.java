@@ -17,6 +17,7 @@ import io.ec2cluster.testing.standin.SettingsCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,21 @@ class PgBackRestTest {
             "repo1-retention-full=7",
             "[maindb]")
         .noneMatch(line -> line.startsWith("repo1-s3-key="));
+  }
+
+  @Test
+  void aStandbyReadsItsSourceInThatRegionAndArchivesToItsOwn() throws IOException {
+    Files.writeString(
+        Files.createDirectory(folder.resolve("data")).resolve("standby.signal"),
+        "ec2cluster standby of old in s3://east/old\n");
+    PgBackRest program = program(CloudKind.AWS);
+
+    program.configure();
+
+    assertThat(Files.readAllLines(program.folder().resolve("source.conf")))
+        .contains("repo1-s3-bucket=east", "repo1-s3-endpoint=s3.us-east-1.amazonaws.com", "[old]");
+    assertThat(Files.readAllLines(program.folder().resolve("pgbackrest.conf")))
+        .contains("repo1-s3-bucket=backups", "repo1-s3-region=eu-west-1");
   }
 
   @Test
@@ -107,7 +123,15 @@ class PgBackRestTest {
     Path data = folder.resolve("data");
     return new Server(
         context,
-        new PostgresSettingsBuilder().build(),
+        new PostgresSettingsBuilder()
+            .standby(
+                new PostgresSettings.Standby(
+                    "s3://east/old/",
+                    Optional.of("us-east-1"),
+                    List.of(),
+                    Duration.ZERO,
+                    Duration.ofMinutes(5)))
+            .build(),
         new Machine(folder, List.of(), "postgres", false),
         new PostgresLayout(
             15, folder, data, data, Optional.empty(), "postgres", 5432, folder.resolve("log")));

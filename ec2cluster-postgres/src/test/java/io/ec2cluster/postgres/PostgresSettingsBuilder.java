@@ -53,6 +53,7 @@ public final class PostgresSettingsBuilder {
   private boolean pooler;
   private int poolerPort = 6432;
   private int poolerSize = 20;
+  private Optional<PostgresSettings.Standby> standby = Optional.empty();
 
   /** Sets {@code data-directory}. */
   public PostgresSettingsBuilder dataDirectory(Path value) {
@@ -294,6 +295,12 @@ public final class PostgresSettingsBuilder {
     return this;
   }
 
+  /** Sets {@code standby}. */
+  public PostgresSettingsBuilder standby(PostgresSettings.Standby value) {
+    standby = Optional.of(value);
+    return this;
+  }
+
   /** Returns the validated settings. */
   public PostgresSettings build() {
     return new PostgresSettings(
@@ -338,6 +345,6 @@ public final class PostgresSettingsBuilder {
         poolerPort,
         poolerSize,
         false,
-        Optional.empty());
+        standby);
   }
 }

@@ -101,7 +101,7 @@ class StandbyClusterIT {
     assertThat(east.run("init").expect(3).errors()).as("a mark that was seen").contains(REPLACED);
     east.backed.reachArchive(true);
 
-    east.nodes.run(replica, "leave", "--allow-empty", "--deadline", "1s").expect(0);
+    east.nodes.kill(replica);
     east.follow(east.node, west, west.stream(west.node));
     assertThat(east.run("standby", "start").expect(0).toString())
         .contains("rewound", "only this cluster had: 1");

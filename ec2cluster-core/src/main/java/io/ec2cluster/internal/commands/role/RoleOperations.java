@@ -3,6 +3,7 @@ package io.ec2cluster.internal.commands.role;
 import static io.ec2cluster.internal.primary.steps.RoleSteps.transfer;
 
 import com.google.common.base.Suppliers;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.commands.lease.LeaseQueries;
@@ -366,6 +367,9 @@ public final class RoleOperations {
 
   static Plan promote(RoleEngine engine, OperationContext context, PromoteOptions options) {
     LocalEngine local = LocalEngine.of(context, engine);
+    if (Site.isStandby(local.node())) {
+      throw new RefusedException(Site.NOT_PROMOTED);
+    }
     Candidate candidate = new LocalCandidate(context).of(local.node());
     Optional<String> other =
         options.candidate().filter(id -> !id.equals(candidate.self().instanceId()));

@@ -15,6 +15,10 @@ public interface Site {
   /** The note in a repository that a standby cluster writes when it replaces its source. */
   String REPLACED = "replaced";
 
+  /** The answer to any other promotion of a standby cluster's node. */
+  String NOT_PROMOTED =
+      "this is a standby cluster: run 'ec2cluster standby promote' or 'ec2cluster standby detach'";
+
   /** Empty for an engine without standby clusters. */
   static Optional<Site> of(EngineNode node) {
     return node instanceof Site site ? Optional.of(site) : Optional.empty();

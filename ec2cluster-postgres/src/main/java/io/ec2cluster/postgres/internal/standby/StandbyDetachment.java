@@ -71,7 +71,7 @@ final class StandbyDetachment {
                     "Switch off subscriptions, foreign tables and jobs, and restart the server")
                 .action(step -> {
                   RestoredCopyIsolation.apply(server, step);
-                  server.sql().execute(HOLD.replace("SET %I = 0", "RESET %I"));
+                  var _ = server.sql().rows(HOLD.replace("SET %I = 0", "RESET %I"));
                   end.stop(step);
                 }))
         .steps(
@@ -93,7 +93,7 @@ final class StandbyDetachment {
                 .rows("SELECT bytes_per_wal_segment FROM pg_control_init();")
                 .getFirst()
                 .getFirst());
-    server.sql().execute(HOLD);
+    var _ = server.sql().rows(HOLD);
     end.stop(step);
     if (delayed) {
       cutLog(Comparators.max(shown, server.data().control().minimumRecovery()), size);

@@ -6,6 +6,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.primary.admission.Site;
 import io.ec2cluster.internal.primary.steps.RoleRecords;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.postgres.StandbyStartOptions;
@@ -94,8 +95,7 @@ public final class StandbyNode {
   /** The steps before the server starts as the primary, or is promoted. */
   public List<Step> beforeWrites() {
     if (follows()) {
-      throw new RefusedException(
-          "this is a standby cluster: run 'ec2cluster standby promote' or 'ec2cluster standby detach'");
+      throw new RefusedException(Site.NOT_PROMOTED);
     }
     return ShutdownNote.withdrawing(server);
   }

@@ -2,8 +2,10 @@ package io.ec2cluster.postgres.internal.standby;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.commands.backup.RoleReset;
 import io.ec2cluster.internal.commands.role.InitialMoveToTable;
+import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.internal.primary.admission.Site;
 import io.ec2cluster.internal.primary.steps.DataEpoch;
 import io.ec2cluster.internal.primary.steps.EnginePresence;
@@ -220,6 +222,9 @@ final class StandbyStart {
               ? Optional.of("--reclone asks for a fresh copy")
               : reuse(repository, step);
       if (obstacle.isEmpty()) {
+        // Nobody reads a former primary's slots any more, and they would keep the WAL.
+        FileAccess.list(server.data().path().resolve("pg_replslot"), "*")
+            .forEach(OwnedFiles::deleteTree);
         finish.fill(server.data().path());
         return;
       }
