@@ -8,7 +8,7 @@ import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.os.password.PasswordRotations;
 import io.ec2cluster.internal.os.threads.Interruptible;
-import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.postgres.internal.access.DeclaredRoles;
 import io.ec2cluster.postgres.internal.access.HbaBlock;
 import io.ec2cluster.postgres.internal.access.UserPasswords;
@@ -43,9 +43,8 @@ import io.ec2cluster.postgres.internal.server.LayoutFinder;
 import io.ec2cluster.postgres.internal.server.ReplicaSessions;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerSettingsDryRun;
+import io.ec2cluster.postgres.internal.server.StandbySignal;
 import io.ec2cluster.postgres.internal.standby.StandbyNode;
-import io.ec2cluster.postgres.internal.standby.StandbySignal;
-import io.ec2cluster.postgres.internal.standby.StandbySource;
 import io.ec2cluster.postgres.internal.steps.BootGuardSteps;
 import io.ec2cluster.postgres.internal.steps.FollowPrimary;
 import io.ec2cluster.postgres.internal.steps.PrimaryPreparation;
@@ -55,6 +54,7 @@ import io.ec2cluster.postgres.internal.steps.Reload;
 import io.ec2cluster.postgres.internal.steps.ReplicaPreparation;
 import io.ec2cluster.postgres.internal.steps.SettingsRollback;
 import io.ec2cluster.postgres.internal.steps.SettingsSteps;
+import io.ec2cluster.postgres.internal.steps.StandbySource;
 import io.ec2cluster.postgres.internal.steps.StartSteps;
 import io.ec2cluster.postgres.internal.steps.StopSteps;
 import io.ec2cluster.postgres.internal.steps.StopStreaming;
@@ -292,7 +292,7 @@ final class PostgresNode implements EngineNode, Site {
 
   @Override
   public List<Step> start(Role role, Supplier<Assignment> assignment) {
-    Role runs = standby.get().serverRole(role);
+    Role runs = StandbySignal.serverRole(server.get(), role);
     return concat(
         runs == Role.PRIMARY ? standby.get().beforeWrites() : List.of(),
         new StartSteps(server.get(), runs).steps());

@@ -12,7 +12,7 @@ import io.ec2cluster.internal.os.text.Sizes;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.plan.NodeLock;
-import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.store.RoleStorage;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.spi.Backups;

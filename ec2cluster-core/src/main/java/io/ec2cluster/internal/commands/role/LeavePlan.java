@@ -10,7 +10,7 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.os.text.Durations;
 import io.ec2cluster.internal.primary.RolePhase;
-import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.election.ClusterDissolution;
 import io.ec2cluster.internal.primary.election.Leader;
 import io.ec2cluster.internal.primary.pool.ReaderPool;

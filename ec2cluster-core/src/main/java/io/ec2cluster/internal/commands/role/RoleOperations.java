@@ -17,7 +17,7 @@ import io.ec2cluster.internal.health.status.FailoverPause;
 import io.ec2cluster.internal.health.status.RemoteStatusQueries;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.plan.DelegatingPlanner;
-import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.election.RoleElection;
 import io.ec2cluster.internal.primary.failover.AgentClient;

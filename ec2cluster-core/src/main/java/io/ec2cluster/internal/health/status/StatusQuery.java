@@ -11,7 +11,7 @@ import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.primary.RolePhase;
-import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.steps.StoredRoleState;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.internal.store.record.RoleView;

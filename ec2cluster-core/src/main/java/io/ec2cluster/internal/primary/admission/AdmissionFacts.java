@@ -1,6 +1,7 @@
 package io.ec2cluster.internal.primary.admission;
 
 import com.google.common.base.Suppliers;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.admission.PrimaryAdmission.Option;
 import io.ec2cluster.internal.primary.candidates.CandidateTable;
 import io.ec2cluster.internal.primary.candidates.FormerPrimaryCheck;

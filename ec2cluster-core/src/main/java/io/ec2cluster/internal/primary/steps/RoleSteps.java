@@ -13,7 +13,7 @@ import io.ec2cluster.internal.plan.context.RunTrace;
 import io.ec2cluster.internal.plan.hook.HookPhase;
 import io.ec2cluster.internal.plan.hook.PhaseHooks;
 import io.ec2cluster.internal.plan.schedule.ScheduledJobSteps;
-import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.election.Leader;
 import io.ec2cluster.internal.primary.election.RoleLease;

@@ -6,7 +6,7 @@ import com.google.common.collect.RangeSet;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.backup.BackupRepository;
-import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;

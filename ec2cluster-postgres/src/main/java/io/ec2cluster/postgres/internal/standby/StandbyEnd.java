@@ -14,6 +14,7 @@ import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.backup.SourceRepository;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.steps.Departure;
 import io.ec2cluster.postgres.internal.steps.Promotion;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;

@@ -6,7 +6,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.doctor.HealthCheck;
 import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.internal.os.threads.Interruptible;
-import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.steps.RoleRecords;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.postgres.StandbyStartOptions;
@@ -14,6 +14,8 @@ import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
+import io.ec2cluster.postgres.internal.server.StandbySignal;
+import io.ec2cluster.postgres.internal.steps.Departure;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Plan;
@@ -43,11 +45,6 @@ public final class StandbyNode {
   /** Whether the data follows a source. */
   public boolean follows() {
     return StandbySignal.find(server).isPresent();
-  }
-
-  /** The role in which the server runs, if the role record gives this one. */
-  public Role serverRole(Role role) {
-    return follows() ? Role.REPLICA : role;
   }
 
   /** See {@link Site#whyReplaced}. */

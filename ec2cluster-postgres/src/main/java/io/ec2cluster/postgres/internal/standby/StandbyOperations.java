@@ -5,6 +5,7 @@ import io.ec2cluster.postgres.StandbyDetachOptions;
 import io.ec2cluster.postgres.StandbyPromoteOptions;
 import io.ec2cluster.postgres.StandbyStartOptions;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.steps.StandbySource;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;

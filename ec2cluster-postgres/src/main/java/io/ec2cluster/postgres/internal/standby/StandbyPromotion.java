@@ -2,12 +2,15 @@ package io.ec2cluster.postgres.internal.standby;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.steps.EnginePresence;
 import io.ec2cluster.postgres.StandbyPromoteOptions;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.backup.SourceRepository;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.StandbySignal;
+import io.ec2cluster.postgres.internal.steps.Departure;
+import io.ec2cluster.postgres.internal.steps.StandbySource;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Step;

@@ -35,10 +35,8 @@ import io.ec2cluster.postgres.internal.server.ServerSettingsDryRun;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.postgres.internal.server.SettingsForDriftCheck;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
+import io.ec2cluster.postgres.internal.server.StandbySignal;
 import io.ec2cluster.postgres.internal.server.TlsFileChecks;
-import io.ec2cluster.postgres.internal.standby.StandbyNode;
-import io.ec2cluster.postgres.internal.standby.StandbySignal;
-import io.ec2cluster.postgres.internal.standby.StandbySource;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
@@ -150,7 +148,7 @@ public final class Reload implements Maintenance {
   }
 
   private Role roleOf(Assignment assignment) {
-    return new StandbyNode(server).serverRole(assignment.role());
+    return StandbySignal.serverRole(server, assignment.role());
   }
 
   @Override
@@ -305,7 +303,7 @@ public final class Reload implements Maintenance {
       Map<String, String> restored = new LinkedHashMap<>(server.config().ownedValues());
       restored.putAll(values);
       server.inUse().goBack(values);
-      server.config().write(restored, new StandbyNode(server).serverRole(role), true);
+      server.config().write(restored, StandbySignal.serverRole(server, role), true);
     }
   }
 

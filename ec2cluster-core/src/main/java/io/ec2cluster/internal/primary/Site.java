@@ -1,4 +1,4 @@
-package io.ec2cluster.internal.primary.admission;
+package io.ec2cluster.internal.primary;
 
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Plan;

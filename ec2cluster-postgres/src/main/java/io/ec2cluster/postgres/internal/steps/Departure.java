@@ -1,4 +1,4 @@
-package io.ec2cluster.postgres.internal.standby;
+package io.ec2cluster.postgres.internal.steps;
 
 import com.google.common.base.Enums;
 import io.ec2cluster.internal.os.state.NodeFile;
@@ -7,7 +7,7 @@ import io.ec2cluster.postgres.internal.server.Server;
 import java.util.Optional;
 
 /** How a standby cluster is leaving its source. It is noted, so that a repeated command goes on. */
-enum Departure {
+public enum Departure {
   /** The server applies all that the source has, without delay. */
   CATCHING_UP,
   /** The source's repository is silent, and must not hold the promotion up. */
@@ -17,7 +17,7 @@ enum Departure {
   /** The promotion is complete, but for the mark at the source. */
   UNMARKED;
 
-  static Optional<Departure> find(Server server) {
+  public static Optional<Departure> find(Server server) {
     StateFile file = file(server);
     return file.exists()
         ? file.find()
@@ -25,16 +25,16 @@ enum Departure {
         : Optional.empty();
   }
 
-  void note(Server server) {
+  public void note(Server server) {
     file(server).write(name() + "\n");
   }
 
-  static void end(Server server) {
+  public static void end(Server server) {
     file(server).delete();
   }
 
   /** What to tell who finds it noted. */
-  String unfinished() {
+  public String unfinished() {
     return this == UNMARKED
         ? "the source has no mark yet, so it could start and take writes too: run 'ec2cluster standby promote' again once its repository can be written. If it is gone for good, run 'ec2cluster standby detach --force'"
         : "'ec2cluster standby %s' is not finished: run it again"

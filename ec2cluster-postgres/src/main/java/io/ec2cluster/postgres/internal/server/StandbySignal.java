@@ -1,7 +1,7 @@
-package io.ec2cluster.postgres.internal.standby;
+package io.ec2cluster.postgres.internal.server;
 
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.role.Role;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -29,14 +29,19 @@ public record StandbySignal(String from, String stanza) {
         : Optional.empty();
   }
 
-  void write(Server server, Path data) {
+  /** The role in which the server runs, if the role record gives this one. */
+  public static Role serverRole(Server server, Role role) {
+    return find(server).isPresent() ? Role.REPLICA : role;
+  }
+
+  public void write(Server server, Path data) {
     server
         .files()
         .write(data.resolve(FILE), "ec2cluster standby of %s in %s\n".formatted(stanza, from));
   }
 
   /** Makes it the data of an ordinary replica. */
-  static void clear(Server server) {
+  public static void clear(Server server) {
     server.files().write(server.data().path().resolve(FILE), "");
   }
 }

@@ -1,4 +1,4 @@
-package io.ec2cluster.postgres.internal.standby;
+package io.ec2cluster.postgres.internal.steps;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.net.HostAndPort;
@@ -13,6 +13,7 @@ import io.ec2cluster.postgres.internal.format.RecoverySettings;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.StandbySignal;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Standing;
 import java.util.LinkedHashMap;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
 /** The cluster that {@code postgres.standby} names, and how this node's server follows it. */
 public record StandbySource(Server server, PostgresSettings.Standby settings) {
   /** Refuses a configuration with which no standby cluster can run. */
-  static StandbySource of(Server server) {
+  public static StandbySource of(Server server) {
     PostgresSettings.Standby settings =
         server
             .settings()
@@ -67,16 +68,16 @@ public record StandbySource(Server server, PostgresSettings.Standby settings) {
     return source;
   }
 
-  String from() {
+  public String from() {
     return settings.from();
   }
 
-  SourceRepository read() throws InterruptedException {
+  public SourceRepository read() throws InterruptedException {
     return SourceRepository.read(server, from());
   }
 
   /** The hosts of {@code stream}. */
-  List<Member> members() {
+  public List<Member> members() {
     return settings.stream().stream()
         .map(HostAndPort::fromString)
         .map(host ->
@@ -86,7 +87,7 @@ public record StandbySource(Server server, PostgresSettings.Standby settings) {
   }
 
   /** What they answer now. */
-  Map<Member, Standing> ask() throws InterruptedException {
+  public Map<Member, Standing> ask() throws InterruptedException {
     return Parallel.flatMap(
             members(),
             member -> List.of(Map.entry(member, new ReplicationStatusReader(server).of(member))))
