@@ -3,6 +3,7 @@ package io.ec2cluster.internal.commands.role;
 import static io.ec2cluster.internal.primary.steps.RoleSteps.transfer;
 
 import com.google.common.base.Suppliers;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.commands.lease.LeaseQueries;
@@ -16,6 +17,7 @@ import io.ec2cluster.internal.health.status.FailoverPause;
 import io.ec2cluster.internal.health.status.RemoteStatusQueries;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.plan.DelegatingPlanner;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.election.RoleElection;
 import io.ec2cluster.internal.primary.failover.AgentClient;
@@ -338,6 +340,10 @@ public final class RoleOperations {
 
   public static Plan init(RoleEngine engine, OperationContext context, InitOptions options) {
     LocalEngine local = LocalEngine.of(context, engine);
+    Optional<Plan> standby = Site.of(local.node()).flatMap(Site::foundStandby);
+    if (standby.isPresent()) {
+      return standby.get();
+    }
     Candidate candidate = new LocalCandidate(context).of(local.node());
     return new InitPlan(local, candidate, self -> election(context, self), options).plan();
   }
@@ -361,6 +367,9 @@ public final class RoleOperations {
 
   static Plan promote(RoleEngine engine, OperationContext context, PromoteOptions options) {
     LocalEngine local = LocalEngine.of(context, engine);
+    if (Site.isStandby(local.node())) {
+      throw new RefusedException(Site.NOT_PROMOTED);
+    }
     Candidate candidate = new LocalCandidate(context).of(local.node());
     Optional<String> other =
         options.candidate().filter(id -> !id.equals(candidate.self().instanceId()));
