@@ -11,10 +11,13 @@
 # Environment, for tests: DNS_SPREAD and DNS_PATIENCE, in seconds.
 lib=/usr/lib/ec2cluster
 etc=/etc/ec2cluster
+pgdg=/usr/share/postgresql-common/pgdg/apt.postgresql.org.sh
 
 set_up_postgres() {
   prepare_machine
-  install_postgres "$postgres_version"
+  configure_database
+  upgraded=$(upgraded_version)
+  install_postgres "${upgraded:-$postgres_version}" "$upgraded"
   # Also without the pooler, because the stored configuration may turn it on. The agent runs its own, on the same port.
   apt_get install pgbouncer
   systemctl disable --now pgbouncer.service
@@ -112,17 +115,33 @@ hold_back() {
   echo "Unattended-Upgrade::Package-Blacklist { \"$1\"; };" >/etc/apt/apt.conf.d/52ec2cluster
 }
 
-# install_postgres VERSION
+# After 'upgrade-major' the role record has the version. If it cannot be read, init refuses a node with the wrong one.
+upgraded_version() {
+  # The node takes no copy of the cluster's configuration yet.
+  sed '/^cluster-config/d' "$etc/config.yaml" >"$etc/asking.yaml"
+  record=$(ec2cluster --config "$etc/asking.yaml" lease show) || echo 'whether the cluster was upgraded is not known, see above' >&2
+  rm "$etc/asking.yaml"
+  echo "$record" | sed -n 's/^version  *\([0-9]*\)$/\1/p'
+}
+
+# install_postgres VERSION [EXACTLY]: takes from the PostgreSQL project what the distribution lacks.
 install_postgres() {
   hold_back postgres
   "$lib/ec2cluster-volume" /dev/sdf /var/lib/postgresql
   server=postgresql-$1
   offered=$(apt-cache madison "$server")
-  if [ -z "$offered" ]; then
+  if [ -z "$offered" ] && [ -z "${2:-}" ] && { [ "$1" = 15 ] || [ "$1" = 17 ]; }; then
+    # These two are defaults, so clusters on other images have data of their distribution's version.
     echo "this image has no $server: installing the version of its distribution" >&2
     server=postgresql
+  elif [ -z "$offered" ]; then
+    # The distribution's package has that repository's key.
+    apt_get install postgresql-common
+    "$pgdg" -y || apt_update
   fi
   apt_get install "$server" pgbackrest
+  # The package of a later version, for an upgrade, is not to bring a second cluster.
+  pg_conftool /etc/postgresql-common/createcluster.conf set create_main_cluster false
 }
 
 install_redis() {

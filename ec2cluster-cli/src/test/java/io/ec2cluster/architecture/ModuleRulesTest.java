@@ -84,7 +84,7 @@ class ModuleRulesTest {
       io.ec2cluster.host: Machine OwnedFiles ServerKill UserRights
       io.ec2cluster.metadata: InstanceMetadata MetadataSource
       io.ec2cluster.postgres: ClusterDataSource Driver MigrateCompareOptions MigrateEndOptions
-          MigrateStartOptions MigrateSwitchOptions PostgresEngine PostgresSettings SlotsPruneOptions
+          MigrateStartOptions MigrateSwitchOptions PostgresEngine PostgresSettings SlotsPruneOptions UpgradeMajorOptions
       io.ec2cluster.rds: Rds RdsModule
       io.ec2cluster.redis: RedisEngine RedisSettings
       io.ec2cluster.role: BackupOptions BackupReleaseOptions FailoverPauseOptions HandoverOptions

@@ -1,5 +1,7 @@
 package io.ec2cluster.shipped;
 
+import java.util.List;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -121,6 +123,34 @@ class SetUpIT {
     machine.add("dnf", "echo >>tries; [ $(wc -l <tries) -gt 3 ]");
 
     assertThat(machine.run("bash user-data 2>&1 | cat").output()).contains("goes on");
+  }
+
+  /** The distribution has only version 17, and a stand-in adds the project's repository. */
+  @ParameterizedTest
+  @CsvSource({
+    "17, '', postgresql-17",
+    "15, '', postgresql",
+    "18, '', postgresql-common repository postgresql-18",
+    "15, version       17, postgresql-17",
+    "17, version       18, postgresql-common repository postgresql-18"
+  })
+  void aNodeGetsTheVersionOfItsCluster(String parameter, String record, String installed, @TempDir Path folder) throws Exception {
+    StandInPrograms machine =
+        machine(folder,
+            "trap - EXIT; prepare_machine() { :; }; hold_back() { :; }; set_up_database() { :; }; configure_database() { : >config.yaml; }\n"
+                + "pgdg=pgdg postgres_version=%s; set_up_postgres".formatted(parameter));
+    machine.add("aws", "");
+    machine.add("ec2cluster", "echo 'data id       15'; echo '" + record + "'");
+    machine.add("apt-cache", "[ $2 != postgresql-17 ] || echo offered");
+    machine.add("apt-get", "[ $4 = update ] || echo $5 >>installed");
+    machine.add("pgdg", "echo repository >>installed");
+    for (String program : List.of("ec2cluster-volume", "pg_conftool", "systemctl")) {
+      machine.add(program, "");
+    }
+
+    String output = machine.run("bash user-data 2>&1 | cat").output();
+
+    assertThat(String.join(" ", Files.readAllLines(folder.resolve("installed")))).as(output).isEqualTo(installed + " pgbouncer");
   }
 
   @ParameterizedTest

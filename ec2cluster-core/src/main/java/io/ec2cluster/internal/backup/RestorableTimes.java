@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 public record RestorableTimes(List<Period> periods, List<Gap> gaps, boolean latest) {
   /** Not a fault: a restore takes time, and a primary's last moments are not archived. */
   static final String NEW_HISTORY =
-      "the cluster was restored or lost its primary, and no commit of this time is archived";
+      "the cluster was upgraded, restored or lost its primary, and no commit of this time is archived";
 
   /** Times that can be restored, both ends included. */
   public record Period(Instant from, Instant until) {}

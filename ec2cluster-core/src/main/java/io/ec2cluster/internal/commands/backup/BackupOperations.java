@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.commands.backup;
 
+import io.ec2cluster.internal.commands.maintenance.MajorVersions;
+
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.NoSettings;
@@ -133,6 +135,12 @@ public final class BackupOperations {
           StoredRoleState memory = new StoredRoleState(context);
           if (!hasOutdatedData(context, record)) {
             return Plan.empty();
+          }
+          Optional<MajorVersions> versions = MajorVersions.of(engine);
+          Optional<Plan> ofVersion =
+              versions.isPresent() ? versions.get().catchUp(context, record) : Optional.empty();
+          if (ofVersion.isPresent()) {
+            return ofVersion.get();
           }
           // With this note the agent goes on if the server does not start at once.
           return Plan.builder()

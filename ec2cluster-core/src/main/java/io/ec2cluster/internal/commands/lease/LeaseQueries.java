@@ -1,5 +1,8 @@
 package io.ec2cluster.internal.commands.lease;
 
+import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.internal.store.record.RoleView;
+
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.internal.health.status.RoleStoreAndDnsStatus;
 import io.ec2cluster.internal.health.status.StatusText;
@@ -43,8 +46,19 @@ public final class LeaseQueries {
 
   /** Needs neither an engine nor metadata. */
   public static Answer show(OperationContext context) {
-    LeaseReport report = RoleStoreAndDnsStatus.lease(context, RoleSteps.roleStore(context).view());
-    return new Answer(report, StatusText.of(report), HOLDS);
+    RoleView view = RoleSteps.roleStore(context).view();
+    LeaseReport report = RoleStoreAndDnsStatus.lease(context, view);
+    String versions = view.record().map(DataVersions::new).map(LeaseQueries::text).orElse("");
+    return new Answer(report, StatusText.of(report) + versions, HOLDS);
+  }
+
+  /** A stack's set-up reads the version here. */
+  private static String text(DataVersions versions) {
+    return versions.current().map("version       %d\n"::formatted).orElse("")
+        + versions
+            .wayBack()
+            .map(kept -> "way back      %s, with version %d\n".formatted(kept.instanceId(), kept.version()))
+            .orElse("");
   }
 
   /** Whether this node holds the role, or may start its engine. */

@@ -111,6 +111,10 @@ public final class RequestedWork {
       WorkRequest request,
       Function<HandoverOptions, Plan> handover)
       throws InterruptedException {
+    if (request.kind() == WorkRequest.Kind.UPGRADE) {
+      // The way back is also taken while no primary is published.
+      return MajorVersions.of(engine).orElseThrow().requested(context, request.successor().orElse(""));
+    }
     RoleRecord record = NodeRestart.published(context);
     boolean primary = record.isOwnedBy(request.member());
     if (record.epoch() != request.epoch()
@@ -140,7 +144,8 @@ public final class RequestedWork {
         yield new NodeRestart(context, engine)
             .restart(request.kind() == WorkRequest.Kind.RESTART_PENDING, request.acceptsLoss());
       }
-      case HANDOVER ->
+      case UPGRADE -> throw new IllegalStateException("planned above");
+ case HANDOVER ->
           handover.apply(
               new HandoverOptions(
                   request.successor(),

@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.commands.maintenance;
 
+import io.ec2cluster.internal.store.record.DataVersions;
+
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.Outcome;
@@ -160,6 +162,10 @@ public final class RollingRestart {
     Map<String, Member> others =
         new TreeMap<>(Membership.all(context, view, pool, context.progress()::note));
     others.remove(primary.instanceId());
+    view.record()
+        .flatMap(record -> new DataVersions(record).wayBack())
+        .map(kept -> others.remove(kept.instanceId()))
+        .ifPresent(kept -> context.progress().note(kept.instanceId() + " is left out: it is the way back of an upgrade"));
     Map<String, InstanceState> instances =
         others.isEmpty() ? Map.of() : context.cloud().instances(context.cluster(), others.keySet());
     for (Member other : others.values()) {

@@ -359,7 +359,7 @@ public final class RoleOperations {
     return new PromotePlan(local, candidate, transfer(context, candidate), options);
   }
 
-  static Plan promote(RoleEngine engine, OperationContext context, PromoteOptions options) {
+  public static Plan promote(RoleEngine engine, OperationContext context, PromoteOptions options) {
     LocalEngine local = LocalEngine.of(context, engine);
     Candidate candidate = new LocalCandidate(context).of(local.node());
     Optional<String> other =

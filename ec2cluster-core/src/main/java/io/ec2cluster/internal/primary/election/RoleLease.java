@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.primary.election;
 
+import io.ec2cluster.internal.store.record.DataVersions;
+
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.dns.ChangeConflictException;
@@ -154,6 +156,14 @@ public final class RoleLease {
         }
       }
     }
+  }
+
+  /** Ends the way back of an upgrade. As with {@link #forget}, failover stays armed. */
+  public void endWayBack(RoleView view) {
+    RoleRecord record = existing(view);
+    RoleRecord next =
+        record.change().others(new DataVersions(record).withoutWayBack()).token(record.token()).build();
+    writer.replaceOnce("end of the way back", view, next);
   }
 
   private void forgetOnce(String instanceId) {

@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.primary.election;
 
+import java.util.Map;
+
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.store.ClusterStore;
@@ -193,6 +195,33 @@ public final class RoleTransfer {
             .nonce(writer.nonce())
             .build();
     write(view, next, "restore by " + candidate.self().instanceId());
+    return next;
+  }
+
+  /**
+   * Gives the cluster this node's data of another major version, as {@link #beginRestore} gives it
+   * restored data. The primary must be proven stopped.
+   *
+   * @param fields made by {@link DataVersions}
+   * @throws RefusedException if the record has changed since the view
+   */
+  public RoleRecord changeVersion(RoleView view, String identity, Map<String, String> fields)
+      throws InterruptedException {
+    RoleRecord next =
+        view.record()
+            .orElseThrow()
+            .change()
+            .others(fields)
+            .nextEpoch()
+            .restored(false)
+            .state(RoleState.FREE)
+            .owner(candidate.self())
+            .dataIdentity(Optional.of(identity))
+            .previous(Optional.empty())
+            .claimedAt(writer.now())
+            .nonce(writer.nonce())
+            .build();
+    write(view, next, "change of version by " + candidate.self().instanceId());
     return next;
   }
 

@@ -78,6 +78,12 @@ public final class RoleRecordBuilder {
     return this;
   }
 
+  /** Replaces the further fields, so it comes before the calls that change one of them. */
+  public RoleRecordBuilder others(Map<String, String> fields) {
+    others = fields;
+    return this;
+  }
+
   public RoleRecordBuilder nonce(String newNonce) {
     nonce = newNonce;
     return this;

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** The volume of a node whose {@code pg_wal} is a link. pgBackRest restores that as a folder. */
-final class LogVolume {
+public final class LogVolume {
   private static final String MOVE =
       "cp -a pg_wal/. \"$1\" && sync -f \"$1\" && rm -r pg_wal && ln -s \"$1\" pg_wal && sync -f .";
 
   private LogVolume() {}
 
   /** Moves the log of restored data to a new folder beside the old log, which stays as it is. */
-  static void keep(Server server, Path restored, StepContext step) throws InterruptedException {
+  public static void keep(Server server, Path restored, StepContext step) throws InterruptedException {
     Path link = server.data().path().resolve("pg_wal");
     if (!Files.isSymbolicLink(link)) {
       return;

@@ -1,5 +1,11 @@
 package io.ec2cluster.postgres.internal.backup;
 
+import io.ec2cluster.postgres.internal.format.DebianCluster;
+import io.ec2cluster.postgres.internal.format.PostgresLayout;
+
+import io.ec2cluster.postgres.internal.server.OtherVersion;
+import com.google.common.base.Suppliers;
+
 import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -58,8 +64,14 @@ public final class PostgresBackups implements Backups, Backups.Tables {
 
   private static final String MARK = "ec2cluster-restore";
 
-  private final Supplier<Server> servers;
+  private Supplier<Server> servers;
   private Optional<Path> fetched = Optional.empty();
+
+  /** This node with the programs that the fetched data needs. */
+  private Optional<Server> fetchedFor = Optional.empty();
+
+  /** Whether the repository takes the log of that data already. */
+  private boolean fetchedIsCurrent;
 
   /** Whether what was fetched is from {@code backup.from}. */
   private boolean copy;
@@ -104,8 +116,9 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     boolean exact = early.isEmpty();
     listed = Optional.empty();
     Stanza stanza = read(location);
+    Generations generations = new Generations(servers.get(), stanza);
     if (stanza.backups().isEmpty()) {
-      return new Catalog(List.of(), Optional.empty());
+      return generations.before(new Catalog(List.of(), Optional.empty()), exact);
     }
     Archive archive = stanza.archive(exact, early);
     // Each note costs a call of pgBackRest, and so does each part of the listing.
@@ -113,8 +126,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     try {
       BackupSurvey survey = BackupSurvey.of(servers.get(), stanza, archive, OptionalInt.empty());
       listed = Optional.of(survey).filter(any -> location.equals(program().to()));
-      return (exact ? survey.dated(OptionalInt.empty()) : survey)
-          .catalog(DaemonThreads.resultOf(notes));
+      return generations.before((exact ? survey.dated(OptionalInt.empty()) : survey).catalog(DaemonThreads.resultOf(notes)), exact);
     } finally {
       notes.cancel(true);
     }
@@ -132,12 +144,11 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     Server server = servers.get();
     Stanza stanza = Stanza.read(server, location);
     if (location.equals(program().to())
-        && !stanza.backups().isEmpty()
-        && Files.exists(server.data().path().resolve("global/pg_control"))
+        && !stanza.generations().isEmpty() && Files.exists(server.data().path().resolve("global/pg_control"))
         && ruin().isEmpty()) {
       ControlFile control = server.data().control();
       if (!stanza.identity().equals(Optional.of(control.systemIdentifier()))
-          && !new DebianDefaultCluster(server).isUntouched(control)) {
+          && !new DebianDefaultCluster(server).isUntouched(control) && !new Generations(server, stanza).areOurs(stanza.identity().orElse(""), control.systemIdentifier())) {
         throw new RefusedException(
             "%s holds the backups of another cluster: their system identifier is %s, that of %s is %s. Give backup.to another location; nothing overrides this"
                 .formatted(
@@ -279,9 +290,9 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   @Override
   public void fetch(String location, Optional<Instant> time, StepContext step)
       throws InterruptedException {
-    Server server = servers.get();
     Source source = beforeDeletion.isPresent() ? beforeDeletion.get() : source(location, time);
     BackupSurvey survey = source.survey();
+    Server server = reading(survey);
     try (ScratchServer scratch =
         new ScratchServer(server, survey.stanza(), Purpose.REPLACEMENT, beside())) {
       Recovery recovery = new Recovery(server, survey, scratch, time, step);
@@ -302,7 +313,13 @@ public final class PostgresBackups implements Backups, Backups.Tables {
         RestoredCopyIsolation.applyToSettings(server, scratch.data(), step);
       }
       fetched = Optional.of(scratch.data());
+      fetchedFor = Optional.of(server);
+ fetchedIsCurrent = survey.stanza().isCurrent();
     }
+  }
+
+  private Server reading(BackupSurvey survey) throws InterruptedException {
+    return new Generations(servers.get(), survey.stanza()).reading(survey.stanza());
   }
 
   private Path beside() {
@@ -313,21 +330,27 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     new StagedDataDirectory(servers.get()).requireNoMountPoint();
     program().require();
     boolean sound = flushed && ruin().isEmpty();
-    return new Source(
-        forRestore(location, time, sound ? OptionalInt.of(ownTimeline()) : OptionalInt.empty()),
-        sound);
+    BackupSurvey survey = forRestore(location, time, sound ? OptionalInt.of(ownTimeline()) : OptionalInt.empty());
+    Stanza stanza = survey.stanza();
+    // The other members learn of a change of version only from the role record.
+    if (reading(survey).layout().version() != servers.get().layout().version()
+        && !new Generations(servers.get(), stanza).areOurs(stanza.identity().orElse(""))) {
+      MajorVersionCheck.require(servers.get(), "the backup in " + location, stanza.version().orElseThrow());
+    }
+    return new Source(survey, sound);
   }
 
-  private BackupSurvey forRestore(String location, Optional<Instant> time, OptionalInt own)
+  private BackupSurvey forRestore(String location, Optional<Instant> time, OptionalInt timeline)
       throws InterruptedException {
     Server server = servers.get();
     // Between a restore's plan and its flush the log has grown, but its backup is still there.
-    Stanza stanza = flushed ? justListed(location) : read(location);
-    stanza
-        .version()
-        .ifPresent(
-            version -> MajorVersionCheck.require(server, "the backup in " + location, version));
-    BackupSurvey survey = BackupSurvey.of(server, stanza, stanza.archive(true), own);
+    Generations generations = new Generations(server, flushed ? justListed(location) : read(location));
+    Stanza stanza = generations.at(time);
+    if (stanza.isCurrent() && !location.equals(program().to())) {
+      stanza.version().ifPresent(version -> MajorVersionCheck.require(server, "the backup in " + location, version));
+    }
+    OptionalInt own = stanza.isCurrent() ? timeline : OptionalInt.empty();
+    BackupSurvey survey = BackupSurvey.of(generations.reading(stanza), stanza, stanza.archive(true), own);
     return time.isEmpty() && survey.isUnbroken() ? survey : survey.dated(own);
   }
 
@@ -336,22 +359,29 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     LogVolume.keep(servers.get(), fetched.orElseThrow(), step);
     new StagedDataDirectory(servers.get())
         .replaceWith(fetched.orElseThrow(), beforeDeletion.isPresent(), step);
-    if (copy) {
+    if (copy || !fetchedIsCurrent) {
       OwnedFiles.deleteTree(prepared());
+    }
+    Server next = fetchedFor.orElseThrow();
+    // After a kill the data may have its version already, and Debian's cluster not yet.
+    PostgresLayout now = servers.get().layout();
+    if (next.layout().version() != now.debian().map(DebianCluster::version).orElse(now.version())) {
+      new OtherVersion(servers.get()).switchTo(next);
+      servers = Suppliers.memoize(next::foundAnew);
     }
   }
 
   @Override
   public String restoreInto(String location, Optional<Instant> time, Path folder, StepContext step)
       throws InterruptedException {
-    Server server = servers.get();
-    if (folder.startsWith(server.data().path())) {
+    if (folder.startsWith(servers.get().data().path())) {
       throw new UsageException(
           "--into: found %s, expected a folder outside of the data directory, because every backup and new replica would copy it"
               .formatted(folder));
     }
     BackupSurvey survey = forRestore(location, time, OptionalInt.empty());
-    boolean running = false;
+    Server server = reading(survey);
+ boolean running = false;
     try (ScratchServer scratch =
         new ScratchServer(server, survey.stanza(), Purpose.INSPECTION, folder)) {
       Recovery recovery = new Recovery(server, survey, scratch, time, step);
@@ -397,12 +427,13 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     Server server = servers.get();
     BackupSurvey survey =
         forRestore(request.location(), request.time(), OptionalInt.of(ownTimeline()));
-    TableRestore table = new TableRestore(server, request, step);
+    Server reading = reading(survey);
+TableRestore table = new TableRestore(server, request, step);
     Path folder = beside();
     try (ScratchServer scratch =
-        new ScratchServer(server, survey.stanza(), Purpose.EXTRACTION, folder)) {
+        new ScratchServer(reading, survey.stanza(), Purpose.EXTRACTION, folder)) {
       table.cancel();
-      Recovery recovery = new Recovery(server, survey, scratch, request.time(), step);
+      Recovery recovery = new Recovery(reading, survey, scratch, request.time(), step);
       scratch.guard(() -> {
         recovery.replay(recovery.unpack(survey.routesTo(request.time(), false, step)));
         table.save(scratch.server(), folder.resolve("rows"));
@@ -443,8 +474,8 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   public void verify(StepContext step) throws InterruptedException {
     BackupSurvey survey = forRestore(program().to(), Optional.empty(), OptionalInt.empty());
     try (ScratchServer scratch =
-        new ScratchServer(servers.get(), survey.stanza(), Purpose.TRIAL, beside())) {
-      Recovery recovery = new Recovery(servers.get(), survey, scratch, Optional.empty(), step);
+        new ScratchServer(reading(survey), survey.stanza(), Purpose.TRIAL, beside())) {
+      Recovery recovery = new Recovery(reading(survey), survey, scratch, Optional.empty(), step);
       RestorePath route = survey.routesTo(Optional.empty(), true, step).get(0);
       try {
         scratch.guard(() -> recovery.replay(recovery.unpack(List.of(route))));

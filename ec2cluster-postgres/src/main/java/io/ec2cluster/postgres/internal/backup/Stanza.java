@@ -33,11 +33,42 @@ final class Stanza {
   private final JsonTree info;
   private final List<BackupSet> backups;
 
-  private Stanza(Server server, String location, JsonTree info) {
+  /** The entry of the data that this object is about. Each {@code stanza-upgrade} adds one. */
+  private final Optional<JsonTree> data;
+
+  private Stanza(Server server, String location, JsonTree info, Optional<JsonTree> data) {
     this.server = server;
     this.location = location;
     this.info = info;
-    this.backups = info.at("backup").items().stream().map(BackupSet::of).toList();
+    this.data = data;
+    this.backups = own("backup").stream().map(BackupSet::of).toList();
+  }
+
+  private List<JsonTree> own(String list) {
+    return info.at(list).items().stream()
+        .filter(item -> data.map(entry -> entry.text("id")).equals(Optional.of(item.text("database", "id"))))
+        .toList();
+  }
+
+  /**
+   * The same for each data that has backups here, the oldest first. An upgrade gives the cluster
+   * other data, with an archive of its own.
+   */
+  List<Stanza> generations() {
+    return info.at("db").items().stream()
+        .map(entry -> new Stanza(server, location, info, Optional.of(entry)))
+        .filter(generation -> !generation.backups.isEmpty())
+        .toList();
+  }
+
+  /** Whether this is about the data that the stanza takes now. */
+  boolean isCurrent() {
+    return data.map(entry -> entry.text("id")).equals(last(info.at("db")).map(entry -> entry.text("id")));
+  }
+
+  /** The backups of all generations. */
+  List<BackupSet> allBackups() {
+    return generations().stream().flatMap(generation -> generation.backups.stream()).toList();
   }
 
   /** Reads a location. Refuses one that is unreadable, or that this cluster must not write to. */
@@ -68,7 +99,8 @@ final class Stanza {
           "%s holds the backups of %s, and this cluster is '%s': give each cluster a location of its own. A new cluster starts from another's with backup.from; nothing overrides this"
               .formatted(location, names, program.stanza()));
     }
-    return new Stanza(server, location, all.stream().findFirst().orElse(new JsonTree(null)));
+    JsonTree info = all.stream().findFirst().orElse(new JsonTree(null));
+ return new Stanza(server, location, info, last(info.at("db")));
   }
 
   private static String problemOf(JsonTree stanza) {
@@ -127,12 +159,12 @@ final class Stanza {
 
   /** The system identifier of the data that it takes; empty if it was never created. */
   Optional<String> identity() {
-    return last(info.at("db")).map(data -> data.text("system-id"));
+    return data.map(entry -> entry.text("system-id"));
   }
 
   /** The major version of that data. */
   Optional<String> version() {
-    return last(info.at("db")).map(data -> data.text("version"));
+    return data.map(entry -> entry.text("version"));
   }
 
   private static Optional<JsonTree> last(JsonTree list) {
@@ -150,7 +182,7 @@ final class Stanza {
 
   /** The same by a listing that may have begun already. */
   Archive archive(boolean exact, Optional<EarlyListing> early) throws InterruptedException {
-    JsonTree extent = last(info.at("archive")).orElseThrow();
+    JsonTree extent = own("archive").getLast();
     return new Archive(
         this, "archive/%s/%s".formatted(name(), extent.text("id")), extent, exact, early);
   }
@@ -167,8 +199,7 @@ final class Stanza {
             LongStream.of(ArchivedLog.USUAL_SIZE),
             LongStream.rangeClosed(20, 30).map(bits -> 1L << bits))
         .filter(size ->
-            info.at("backup").items().stream()
-                .skip(Math.max(0, backups.size() - 2))
+            own("backup").stream().skip(Math.max(0, backups.size() - 2))
                 .allMatch(one -> fits(one, new ArchivedLog(size))))
         .findFirst()
         .orElse(ArchivedLog.USUAL_SIZE);

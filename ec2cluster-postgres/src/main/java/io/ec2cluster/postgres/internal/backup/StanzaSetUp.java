@@ -22,7 +22,7 @@ final class StanzaSetUp {
       removeHalfMade(stanza);
       run("--no-online", "stanza-create");
     } else if (!stanza.identity().get().equals(server.data().control().systemIdentifier())) {
-      // Other data has left a stanza here, and no backup.
+      // The cluster has changed its version, or other data has left a stanza here and no backup.
       run("--no-online", "stanza-upgrade");
     }
   }

@@ -63,13 +63,28 @@ public final class DataDirectory {
 
   /** Whether the directory is missing or empty. */
   public boolean isEmpty() {
-    return !Files.exists(path(), LinkOption.NOFOLLOW_LINKS) || names().isEmpty();
+    return Files.exists(path(), LinkOption.NOFOLLOW_LINKS) ? names().isEmpty() : !isUpgrading();
+  }
+
+  /** The folder in which a major upgrade has the data, as {@code old} and {@code new}. */
+  public Path upgradeFolder() {
+    return path().resolveSibling(path().getFileName() + ".ec2cluster-upgrade");
+  }
+
+  /** Whether an upgrade has taken the data from its place, and has put neither version there. */
+  public boolean isUpgrading() {
+    return Stream.of("old", "new").map(upgradeFolder()::resolve).allMatch(Files::exists);
   }
 
   /**
    * Refuses a directory that is not this server's: other files, another owner or another version.
    */
   public void requireUsable() {
+    if (isUpgrading()) {
+      throw new RefusedException(
+          "a major upgrade has the data of this node in %s. If it has ended early, run the same 'ec2cluster postgres upgrade-major' here again, or with --undo"
+              .formatted(upgradeFolder()));
+    }
     requireOwner();
     Path file = path().resolve("PG_VERSION");
     if (!Files.exists(file)) {
@@ -89,7 +104,7 @@ public final class DataDirectory {
     if (!Integer.valueOf(layout.version()).equals(Ints.tryParse(version))) {
       throw new EnvironmentException(
           ("%s is a data directory of PostgreSQL %s, the programs in %s are of %s: install "
-                  + "PostgreSQL %s, or correct postgres.bin-directory; ec2cluster does not upgrade data")
+                  + "PostgreSQL %s, or correct postgres.bin-directory")
               .formatted(path(), version, layout.binDirectory(), layout.version(), version));
     }
   }

@@ -38,7 +38,17 @@ public final class LayoutFinder {
     this.commands = commands;
   }
 
+  /** For a node that has seen no upgrade. */
   public PostgresLayout find() throws InterruptedException {
+    return find(Optional.empty());
+  }
+
+  /** With the {@link NotedPrograms} of a node. */
+  public PostgresLayout find(Path stateDirectory) throws InterruptedException {
+    return find(Optional.of(stateDirectory));
+  }
+
+  private PostgresLayout find(Optional<Path> stateDirectory) throws InterruptedException {
     List<DebianCluster> clusters = DebianCluster.all(machine);
     Supplier<List<RpmUnit>> units = Suppliers.memoize(() -> RpmUnit.all(machine));
     Place place = dataDirectory(clusters, units);
@@ -57,10 +67,8 @@ public final class LayoutFinder {
     Optional<Path> ofUnit =
         unit.flatMap(RpmUnit::binDirectory)
             .filter(folder -> Files.isExecutable(folder.resolve("postgres")));
-    Path bin =
-        settings
-            .binDirectory()
-            .or(() -> ofUnit)
+    Path bin = stateDirectory.flatMap(state -> new NotedPrograms(state, data, settings).inUse(wanted))
+ .or(settings::binDirectory).or(() -> ofUnit)
             .orElseGet(() -> ProgramSearch.binDirectory(machine, wanted, data));
     int version = ProgramSearch.majorVersion(commands, bin);
     if (ofUnit.isPresent()
@@ -132,6 +140,14 @@ public final class LayoutFinder {
             .toList();
     if (candidates.size() == 1) {
       return new Place(candidates.get(0).dataDirectory(), candidates.get(0).sources());
+    }
+    // The package of another major version may have brought a cluster of its own.
+    List<DebianCluster> members =
+        candidates.stream()
+            .filter(cluster -> Files.exists(cluster.configDirectory().resolve("conf.d/ec2cluster.conf")))
+            .toList();
+    if (members.size() == 1) {
+      return new Place(members.get(0).dataDirectory(), members.get(0).sources());
     }
     if (!candidates.isEmpty()) {
       throw new UsageException(

@@ -133,6 +133,14 @@ public final class ProgramSearch {
                     + "', or set postgres.bin-directory"));
   }
 
+  /** The folder that a package of this version has made. */
+  static Optional<Path> packaged(Machine machine, int version) {
+    return folders(machine, IntStream.of(version))
+        .filter(folder -> PACKAGED.matcher(folder.toString()).matches())
+        .filter(folder -> Files.isExecutable(folder.resolve("postgres")))
+        .findFirst();
+  }
+
   static int majorVersion(Commands commands, Path bin) throws InterruptedException {
     Path postgres = bin.resolve("postgres");
     if (!Files.isExecutable(postgres)) {

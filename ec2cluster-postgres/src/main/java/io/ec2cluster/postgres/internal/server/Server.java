@@ -84,6 +84,16 @@ public final class Server {
     this.login = new MemberLogin(this);
   }
 
+  /** A server of this node with another layout. */
+  public Server with(PostgresLayout other) {
+    return new Server(context, settings, machine, other, engine);
+  }
+
+  /** This node's server after a change of its version. */
+  public Server foundAnew() {
+    return with(Interruptible.ask(() -> new LayoutFinder(settings, machine, context.commands()).find(context.stateDirectory())));
+  }
+
   /** The engine whose boot guard watches this server, if it is known. */
   Optional<RoleEngine> engine() {
     return engine;

@@ -1,0 +1,98 @@
+package io.ec2cluster.postgres.internal.upgrade;
+
+import io.ec2cluster.internal.commands.backup.BackupOperations;
+import java.util.Comparator;
+import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.postgres.internal.server.EveryDatabase;
+import java.util.List;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.config.NoSettings;
+import java.util.Optional;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import java.util.Set;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import java.util.TreeSet;
+
+/** What the primary does once it serves with another version. Each step is safe to repeat. */
+record Aftermath(UpgradingNode node) {
+  /** Rough statistics of all tables come first, as with {@code vacuumdb --analyze-in-stages}. */
+  private static final List<String> STAGES =
+      List.of("SET default_statistics_target = 1; ANALYZE;\n", "ANALYZE;\n");
+
+  private static final String OUTDATED_EXTENSIONS =
+      "SELECT name FROM pg_available_extensions WHERE installed_version <> default_version;\n";
+
+  Plan plan() {
+    return Plan.builder()
+        .step(
+            Step.named("stop the old replicas")
+                .description("Take the replicas of the other version out of service")
+                .action(step -> askAll(Order.Task.RETIRE, step)))
+        .step(analysing("gather rough statistics", STAGES.getFirst()))
+        .step(
+            Step.named("copy to the replicas")
+                .description("Give each replica but the way back this version, and a fresh copy")
+                .action(step -> askAll(Order.Task.FOLLOW, step)))
+        .step(analysing("gather full statistics", STAGES.getLast()))
+        .step(
+            Step.named("take a backup")
+                .description("Back this version up, unless the agent has done that")
+                .neededIf(() -> node.context().backups().isPresent())
+                .action(step ->
+                    node.run(BackupOperations.scheduled(node.engine(), node.record()).planner().plan(node.context(), new NoSettings()))))
+        .step(Step.named("tidy up").description("Delete the old catalogs").action(this::end))
+        .build();
+  }
+
+  private void askAll(Order.Task task, StepContext step) throws InterruptedException {
+    DataVersions versions = new DataVersions(node.record());
+    // The way back goes first: its agent may be the only one that is not busy with a copy.
+    List<Member> members =
+        node.others().stream()
+            .filter(member -> task == Order.Task.RETIRE || !versions.isWayBack(member.instanceId()))
+            .sorted(Comparator.comparing(member -> !versions.isWayBack(member.instanceId())))
+            .toList();
+    for (Member member : members) {
+      step.progress("asking " + member.instanceId());
+      node.ask(member, new Order(task), step);
+    }
+  }
+
+  /** pg_upgrade keeps no statistics before version 18, and no extended ones since. */
+  private Step analysing(String name, String script) {
+    return Step.named(name)
+        .description("Run ANALYZE in every database")
+        .action(step -> {
+          Server server = node.server();
+          boolean kept = script.equals(STAGES.getFirst()) && server.layout().version() >= 18;
+          if (new Workspace(server).exists() && !kept) {
+            server.sql(server.settings().cloneTimeout())
+                .administerIn(ServerConnection.DATABASE, EveryDatabase.script(server, script));
+          }
+        });
+  }
+
+  private void end(StepContext step) throws InterruptedException {
+    Server server = node.server();
+    Set<String> outdated = new TreeSet<>();
+    server.sql(EveryDatabase.TIMEOUT).rows(EveryDatabase.script(server, OUTDATED_EXTENSIONS)).forEach(outdated::addAll);
+    if (!outdated.isEmpty()) {
+      step.note("ALTER EXTENSION ... UPDATE, in each database, brings these up to date: " + String.join(", ", outdated));
+    }
+    Workspace work = new Workspace(server);
+    work.deleteOld();
+    OwnedFiles.deleteTree(work.folder());
+    String wayBack =
+        new DataVersions(node.record())
+            .wayBack()
+            .map(kept ->
+                ". %s stays stopped with the data of version %d: '%s --finish' ends that, and --undo there goes back to it"
+                    .formatted(kept.instanceId(), kept.version(), UpgradeOperation.COMMAND))
+            .orElse("");
+    node.context().conclude(() -> Optional.of("the cluster runs PostgreSQL " + server.layout().version() + wayBack));
+  }
+}

@@ -1,0 +1,159 @@
+package io.ec2cluster.postgres.internal.upgrade;
+
+import java.util.stream.Collectors;
+import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.postgres.internal.format.ConfFile;
+import java.time.Duration;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.internal.os.threads.Interruptible;
+import java.util.LinkedHashMap;
+import java.util.List;
+import com.google.common.collect.Lists;
+import java.util.Map;
+import java.util.Optional;
+import java.nio.file.Path;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.host.ServerKill;
+import io.ec2cluster.postgres.internal.format.SessionOptions;
+import java.util.stream.Stream;
+import io.ec2cluster.postgres.internal.server.TemporaryFolder;
+
+/**
+ * Calls of {@code pg_upgrade}, and of the {@code initdb} that it needs.
+ *
+ * @param old the node as it is
+ * @param next the node with the new programs
+ * @param folder where the new data is made, and the programs work
+ */
+record PgUpgrade(Server old, Server next, Path folder) {
+  /** What the new data must have in common with the old (documentation, "pg_upgrade"). */
+  private static final String FORMAT =
+      """
+      SELECT pg_encoding_to_char(encoding), datcollate, datctype, current_setting('data_checksums'),
+        pg_size_bytes(current_setting('wal_segment_size')) >> 20, current_setting('data_directory_mode')
+      FROM pg_database WHERE datname = 'template0';
+      """;
+
+  private static final int CHECKSUMS_BY_DEFAULT = 18;
+  private static final Duration TIMEOUT = Duration.ofDays(1);
+
+  /** pg_upgrade names the culprits only in its files. */
+  private static final String REPORTS = "find . -name '*.txt' -exec head -n 20 {} +";
+
+  Path newData() {
+    return folder.resolve("new");
+  }
+
+  /** Makes the folder, with empty data in the format of the running server's. */
+  void initdb() throws InterruptedException {
+    List<String> format = old.sql().row(FORMAT).orElseThrow();
+    List<String> arguments =
+        Lists.newArrayList(
+            "-D", newData().toString(), "--no-sync", "--auth-local=peer", "--auth-host=reject",
+            "--encoding=" + format.get(0),
+            "--lc-collate=" + format.get(1),
+            "--lc-ctype=" + format.get(2),
+            "--wal-segsize=" + format.get(4));
+    if (format.get(3).equals("on")) {
+      arguments.add("--data-checksums");
+    } else if (next.layout().version() >= CHECKSUMS_BY_DEFAULT) {
+      arguments.add("--no-data-checksums");
+    }
+    if (format.get(5).equals("0750")) {
+      arguments.add("--allow-group-access");
+    }
+    old.files().createDirectory(folder);
+    next.programs()
+        .require(
+            next.programs().command("initdb", arguments).in(folder).within(old.startTimeout()),
+            "making empty data of PostgreSQL " + next.layout().version());
+  }
+
+  /** The settings that the node's servers run with. They have to be read while its data is in place. */
+  Map<String, String> settings() {
+    Map<String, String> values = new LinkedHashMap<>(old.config().userValues());
+    values.putAll(next.inUse().configured());
+    values.remove("data_directory");
+    values.remove("external_pid_file");
+    return values;
+  }
+
+  /** Checks the running server, and changes nothing in it. */
+  void check() throws InterruptedException {
+    // A second server must find room beside it.
+    Map<String, String> settings = settings();
+    settings.putAll(Map.of("shared_buffers", "16MB", "huge_pages", "off"));
+    Optional<String> failure = run(old.data().path(), settings, "--check", "--old-port=" + old.layout().port());
+    if (failure.isPresent()) {
+      throw new RefusedException("pg_upgrade --check objects: " + failure.get());
+    }
+  }
+
+  /** Links the files of stopped data into the new data. */
+  void link(Path oldData, Map<String, String> settings) throws InterruptedException {
+    Optional<String> failure = run(oldData, settings, "--jobs=" + Runtime.getRuntime().availableProcessors());
+    if (failure.isPresent()) {
+      throw new EnvironmentException("pg_upgrade has failed: " + failure.get());
+    }
+  }
+
+  /** Returns why it has failed. */
+  private Optional<String> run(Path oldData, Map<String, String> settings, String... more) throws InterruptedException {
+    // pg_upgrade hands the options to a shell, and this folder's name needs no quotes.
+    try (TemporaryFolder temporary = new TemporaryFolder(old)) {
+      Path place = temporary.path();
+      StringBuilder text = new StringBuilder();
+      settings.forEach((name, value) -> text.append(ConfFile.line(name, value)));
+      old.files().write(place.resolve("conf"), text.toString());
+      old.files().write(place.resolve("hba"), "local all all peer\n");
+      old.files().write(place.resolve("ident"), "");
+      // These win over ALTER SYSTEM. With an empty command, WAL stays marked for the archive.
+      String options =
+          "--config-file=%1$s/conf --hba_file=%1$s/hba --ident_file=%1$s/ident --archive_command= --ssl=off --logging_collector=off --log_destination=stderr --synchronous_standby_names="
+              .formatted(place);
+      List<String> arguments =
+          Lists.newArrayList(
+              "--link",
+              "--old-bindir=" + old.layout().binDirectory(),
+              "--new-bindir=" + next.layout().binDirectory(),
+              "--old-datadir=" + oldData,
+              "--new-datadir=" + newData(),
+              "--old-options=" + options,
+              "--new-options=" + options,
+              "--socketdir=" + place);
+      arguments.addAll(List.of(more));
+      CommandResult result =
+          next.programs()
+              .run(
+                  next.programs()
+                      .command("pg_upgrade", arguments)
+                      // It dumps from the old server, and restores into the new one.
+                      .withEnvironment(SessionOptions.ofSuperuser(old.layout().version()).forDumps().environment())
+                      .in(folder)
+                      .within(TIMEOUT));
+      return result.succeeded() ? Optional.empty() : Optional.of(explained(result));
+    }
+  }
+
+  private String explained(CommandResult failed) throws InterruptedException {
+    String reports = old.programs().run(old.programs().as(List.of("/bin/sh", "-c", REPORTS + "; find . -name '*.log' -exec grep -hE 'ERROR|FATAL' {} + | grep -v 'lock file' | tail -n 3")).in(folder)).output();
+    return Stream.of(failed.output(), failed.errors(), reports)
+        .flatMap(String::lines)
+        .map(String::strip)
+        .filter(line -> !line.isEmpty() && !line.matches(".* ok|-+|Performing .*|Failure, exiting"))
+        .collect(Collectors.joining(" "));
+  }
+
+  /** Ends what a killed run has left at work: first whatever could start another server. */
+  static void kill(Server node, Path folder) throws InterruptedException {
+    List<String> programs = List.of("pg_", "sh", "initdb", "psql", "vacuumdb", "postgres");
+    for (Path directory : List.of(folder, folder.resolve("old"), folder.resolve("new"))) {
+      Command kill = Command.of(ServerKill.command(directory, directory.equals(folder) ? programs : List.of("postgres")));
+      if (!node.await(() -> Interruptible.ask(() -> node.programs().run(kill)).succeeded(), Duration.ofSeconds(30), Duration.ofMillis(50))) {
+        throw new EnvironmentException("processes of an earlier run still work in " + directory + ": end them, then run this again");
+      }
+    }
+  }
+}
