@@ -17,6 +17,7 @@ set_up_postgres() {
   prepare_machine
   configure_database
   upgraded=$(upgraded_version)
+  [ -z "$upgraded" ] || extra_packages=$(echo "$extra_packages" | sed "s/postgresql-[0-9][0-9]-/postgresql-$upgraded-/g")
   install_postgres "${upgraded:-$postgres_version}" "$upgraded"
   # Also without the pooler, because the stored configuration may turn it on. The agent runs its own, on the same port.
   apt_get install pgbouncer

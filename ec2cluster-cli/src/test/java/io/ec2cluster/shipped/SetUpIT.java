@@ -138,11 +138,11 @@ class SetUpIT {
     StandInPrograms machine =
         machine(folder,
             "trap - EXIT; prepare_machine() { :; }; hold_back() { :; }; set_up_database() { :; }; configure_database() { : >config.yaml; }\n"
-                + "pgdg=pgdg postgres_version=%s; set_up_postgres".formatted(parameter));
+                + ": >installed; extra_packages= pgdg=pgdg postgres_version=%s; set_up_postgres".formatted(parameter));
     machine.add("aws", "");
     machine.add("ec2cluster", "echo 'data id       15'; echo '" + record + "'");
     machine.add("apt-cache", "[ $2 != postgresql-17 ] || echo offered");
-    machine.add("apt-get", "[ $4 = update ] || echo $5 >>installed");
+    machine.add("apt-get", "echo $5 >>installed");
     machine.add("pgdg", "echo repository >>installed");
     for (String program : List.of("ec2cluster-volume", "pg_conftool", "systemctl")) {
       machine.add(program, "");

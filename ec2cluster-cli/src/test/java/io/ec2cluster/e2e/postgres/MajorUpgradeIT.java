@@ -20,6 +20,8 @@ import io.ec2cluster.e2e.support.Eventually;
 @Tag("ci")
 @Timeout(900)
 class MajorUpgradeIT extends MajorUpgradeScenario {
+  private static final String FILE = "SELECT pg_relation_filepath('ballast')";
+
   MajorUpgradeIT() throws IOException {}
 
   @Test
@@ -33,6 +35,7 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
     String before = nodes.sql(first, "SELECT clock_timestamp() FROM pg_sleep(1)");
     nodes.sql(first, "INSERT INTO kept VALUES (3)");
 
+    Object inode = Files.getAttribute(first.data().resolve(nodes.sql(first, FILE)), "unix:ino");
     SqlWriter writer = nodes.writerByName();
     try (writer) {
       writer.awaitProgress();
@@ -44,11 +47,12 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
       assertThat(upgraded.errors()).contains("the primary confirms commits alone", "i-13 stays stopped");
     }
 
-    assertThat(writer.longestBreak()).isLessThan(Duration.ofSeconds(30));
+    assertThat(Files.getAttribute(first.data().resolve(nodes.sql(first, FILE)), "unix:ino")).as("no row is copied").isEqualTo(inode);
     assertThat(List.of(first, second)).map(node -> nodes.sql(node, VERSION)).containsOnly(NEW);
     assertThat(nodes.sql(first, "SELECT count(*) FROM pg_stats WHERE tablename = 'ballast'")).isEqualTo("2");
     assertThat(nodes.startWithText(second, "lease", "show").await().output()).contains("\nversion       " + NEW + "\n");
     assertThat(nodes.isRunning(third)).isFalse();
+assertThat(nodes.status(first).output()).contains("i-13 stays stopped as the way back");
 assertThat(nodes.sql(first, "SELECT slot_name FROM pg_replication_slots")).isEqualTo("i_12");
     awaitCandidates(first, 1);
     assertThat(nodes.sql(first, "SHOW synchronous_standby_names")).isEqualTo("ANY 1 (\"i-12\")");

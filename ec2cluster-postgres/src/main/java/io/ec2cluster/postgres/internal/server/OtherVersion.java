@@ -1,5 +1,9 @@
 package io.ec2cluster.postgres.internal.server;
 
+import java.util.Objects;
+import java.util.stream.Stream;
+import io.ec2cluster.host.UserRights;
+
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import java.util.List;
@@ -26,8 +30,7 @@ public record OtherVersion(Server node) {
   /** The same with the programs in a given folder, if there is one. */
   public Server find(int version, Optional<Path> given) throws InterruptedException {
     Path folder =
-        given
-            .or(() -> NotedPrograms.of(node).find(version))
+        given.map(this::trusted).or(() -> NotedPrograms.of(node).find(version))
             .or(() -> ProgramSearch.packaged(node.machine(), version))
             .orElseThrow(() -> new UsageException(
                 "found no programs of PostgreSQL %1$d on %2$s: install them, on Debian 'apt-get install postgresql-%1$d'. If they are in an unusual place, name it by --bin-directory of 'ec2cluster postgres upgrade-major'"
@@ -44,6 +47,20 @@ public record OtherVersion(Server node) {
               .formatted(version, folder, node.instanceId(), now.user(), said.lastWords(2)));
     }
     return other;
+  }
+
+  /** The folder may come with a request from another node, and root asks its program for the version. */
+  private Path trusted(Path given) {
+    Path folder = LayoutFinder.normal(given);
+    Stream<Path> parts =
+        Stream.of(folder, LayoutFinder.normal(folder.resolve("postgres")))
+            .flatMap(path -> Stream.iterate(path, Objects::nonNull, Path::getParent));
+      if (node.machine().privileged() && parts.anyMatch(part -> !UserRights.owners(part).isEmpty())) {
+        throw new UsageException(
+            "--bin-directory: found %s on %s, expected programs that belong to root, like all folders above them"
+                .formatted(given, node.instanceId()));
+}
+return folder;
   }
 
   /**

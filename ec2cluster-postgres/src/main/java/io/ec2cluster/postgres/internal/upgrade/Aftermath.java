@@ -19,25 +19,25 @@ import java.util.TreeSet;
 
 /** What the primary does once it serves with another version. Each step is safe to repeat. */
 record Aftermath(UpgradingNode node) {
-  /** Rough statistics of all tables come first, as with {@code vacuumdb --analyze-in-stages}. */
-  private static final List<String> STAGES =
-      List.of("SET default_statistics_target = 1; ANALYZE;\n", "ANALYZE;\n");
+  /** Takes a moment for each table, like the first stage of {@code vacuumdb --analyze-in-stages}. */
+  private static final String ROUGH = "SET default_statistics_target = 1; ANALYZE;\n";
+
+  /** From this version on pg_upgrade keeps all statistics but the extended ones. */
+  private static final int KEEPS_STATISTICS = 18;
 
   private static final String OUTDATED_EXTENSIONS =
       "SELECT name FROM pg_available_extensions WHERE installed_version <> default_version;\n";
 
   Plan plan() {
-    return Plan.builder()
-        .step(
-            Step.named("stop the old replicas")
+    return Plan.builder().step(analysing("gather rough statistics", ROUGH)).step(Step.named("stop the old replicas")
                 .description("Take the replicas of the other version out of service")
                 .action(step -> askAll(Order.Task.RETIRE, step)))
-        .step(analysing("gather rough statistics", STAGES.getFirst()))
+        
         .step(
             Step.named("copy to the replicas")
                 .description("Give each replica but the way back this version, and a fresh copy")
                 .action(step -> askAll(Order.Task.FOLLOW, step)))
-        .step(analysing("gather full statistics", STAGES.getLast()))
+        .step(analysing("gather full statistics", "ANALYZE;\n"))
         .step(
             Step.named("take a backup")
                 .description("Back this version up, unless the agent has done that")
@@ -62,13 +62,13 @@ record Aftermath(UpgradingNode node) {
     }
   }
 
-  /** pg_upgrade keeps no statistics before version 18, and no extended ones since. */
+  /** Only an unfinished upgrade has a workspace. The way back has kept its statistics. */
   private Step analysing(String name, String script) {
     return Step.named(name)
         .description("Run ANALYZE in every database")
         .action(step -> {
           Server server = node.server();
-          boolean kept = script.equals(STAGES.getFirst()) && server.layout().version() >= 18;
+          boolean kept = script.equals(ROUGH) && server.layout().version() >= KEEPS_STATISTICS;
           if (new Workspace(server).exists() && !kept) {
             server.sql(server.settings().cloneTimeout())
                 .administerIn(ServerConnection.DATABASE, EveryDatabase.script(server, script));

@@ -1,5 +1,7 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
+import java.util.Set;
+
 import java.util.stream.Collectors;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
@@ -40,7 +42,10 @@ record PgUpgrade(Server old, Server next, Path folder) {
   private static final Duration TIMEOUT = Duration.ofDays(1);
 
   /** pg_upgrade names the culprits only in its files. */
-  private static final String REPORTS = "find . -name '*.txt' -exec head -n 20 {} +";
+  private static final String REPORTS = """
+      find . -name '*.txt' -exec head -n 20 {} +
+      find . -name '*.log' -exec grep -hE 'ERROR|FATAL' {} + | grep -v 'lock file' | tail -n 3
+      """;
 
   Path newData() {
     return folder.resolve("new");
@@ -71,28 +76,33 @@ record PgUpgrade(Server old, Server next, Path folder) {
             "making empty data of PostgreSQL " + next.layout().version());
   }
 
-  /** The settings that the node's servers run with. They have to be read while its data is in place. */
-  Map<String, String> settings() {
-    Map<String, String> values = new LinkedHashMap<>(old.config().userValues());
-    values.putAll(next.inUse().configured());
-    values.remove("data_directory");
-    values.remove("external_pid_file");
-    return values;
+  /** The settings files of both servers. They have to be made while the data is in its place. */
+  record Settings(String ofOld, String ofNew) {}
+
+  Settings settings(Map<String, String> more) {
+    return new Settings(settings(old, more), settings(next, more));
+  }
+
+  private static String settings(Server server, Map<String, String> more) {
+    Map<String, String> values = new LinkedHashMap<>(server.config().userValues());
+    values.putAll(server.inUse().configured());
+    values.putAll(more);
+    values.keySet().removeAll(Set.of("data_directory", "external_pid_file"));
+    return values.entrySet().stream().map(one -> ConfFile.line(one.getKey(), one.getValue())).collect(Collectors.joining());
   }
 
   /** Checks the running server, and changes nothing in it. */
   void check() throws InterruptedException {
     // A second server must find room beside it.
-    Map<String, String> settings = settings();
-    settings.putAll(Map.of("shared_buffers", "16MB", "huge_pages", "off"));
-    Optional<String> failure = run(old.data().path(), settings, "--check", "--old-port=" + old.layout().port());
+    Settings small = settings(Map.of("shared_buffers", "16MB", "huge_pages", "off"));
+    Optional<String> failure = run(old.data().path(), small, "--check", "--old-port=" + old.layout().port());
     if (failure.isPresent()) {
       throw new RefusedException("pg_upgrade --check objects: " + failure.get());
     }
   }
 
   /** Links the files of stopped data into the new data. */
-  void link(Path oldData, Map<String, String> settings) throws InterruptedException {
+  void link(Path oldData, Settings settings) throws InterruptedException {
     Optional<String> failure = run(oldData, settings, "--jobs=" + Runtime.getRuntime().availableProcessors());
     if (failure.isPresent()) {
       throw new EnvironmentException("pg_upgrade has failed: " + failure.get());
@@ -100,18 +110,17 @@ record PgUpgrade(Server old, Server next, Path folder) {
   }
 
   /** Returns why it has failed. */
-  private Optional<String> run(Path oldData, Map<String, String> settings, String... more) throws InterruptedException {
+  private Optional<String> run(Path oldData, Settings settings, String... more) throws InterruptedException {
     // pg_upgrade hands the options to a shell, and this folder's name needs no quotes.
     try (TemporaryFolder temporary = new TemporaryFolder(old)) {
       Path place = temporary.path();
-      StringBuilder text = new StringBuilder();
-      settings.forEach((name, value) -> text.append(ConfFile.line(name, value)));
-      old.files().write(place.resolve("conf"), text.toString());
+      old.files().write(place.resolve("old"), settings.ofOld());
+      old.files().write(place.resolve("new"), settings.ofNew());
       old.files().write(place.resolve("hba"), "local all all peer\n");
       old.files().write(place.resolve("ident"), "");
       // These win over ALTER SYSTEM. With an empty command, WAL stays marked for the archive.
       String options =
-          "--config-file=%1$s/conf --hba_file=%1$s/hba --ident_file=%1$s/ident --archive_command= --ssl=off --logging_collector=off --log_destination=stderr --synchronous_standby_names="
+          "--hba_file=%1$s/hba --ident_file=%1$s/ident --archive_command= --ssl=off --logging_collector=off --log_destination=stderr --synchronous_standby_names= --config-file=%1$s/"
               .formatted(place);
       List<String> arguments =
           Lists.newArrayList(
@@ -120,8 +129,8 @@ record PgUpgrade(Server old, Server next, Path folder) {
               "--new-bindir=" + next.layout().binDirectory(),
               "--old-datadir=" + oldData,
               "--new-datadir=" + newData(),
-              "--old-options=" + options,
-              "--new-options=" + options,
+              "--old-options=" + options + "old",
+              "--new-options=" + options + "new",
               "--socketdir=" + place);
       arguments.addAll(List.of(more));
       CommandResult result =
@@ -138,7 +147,7 @@ record PgUpgrade(Server old, Server next, Path folder) {
   }
 
   private String explained(CommandResult failed) throws InterruptedException {
-    String reports = old.programs().run(old.programs().as(List.of("/bin/sh", "-c", REPORTS + "; find . -name '*.log' -exec grep -hE 'ERROR|FATAL' {} + | grep -v 'lock file' | tail -n 3")).in(folder)).output();
+    String reports = old.programs().run(old.programs().as(List.of("/bin/sh", "-c", REPORTS)).in(folder)).output();
     return Stream.of(failed.output(), failed.errors(), reports)
         .flatMap(String::lines)
         .map(String::strip)

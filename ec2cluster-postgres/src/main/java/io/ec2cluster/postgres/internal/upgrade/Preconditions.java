@@ -82,9 +82,9 @@ record Preconditions(Server old, Server next) {
     }
     new StagedDataDirectory(old).requireNoMountPoint();
     old.layout().debian().ifPresent(this::requireDebianPlace);
-    Path data = old.data().path().resolve(".");
+    
     for (Path tablespace : new Tablespaces(old).local()) {
-      if (tablespace.normalize().startsWith(data.normalize())) {
+      if (tablespace.normalize().startsWith(old.data().path())) {
         throw new RefusedException(
             "the tablespace %s is inside the data directory, which is replaced: move its tables elsewhere, and drop it".formatted(tablespace));
       }

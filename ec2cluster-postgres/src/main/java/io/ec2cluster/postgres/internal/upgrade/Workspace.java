@@ -79,7 +79,7 @@ record Workspace(Server server) {
   /** Upgrades the stopped server's data, and returns the identity of the result. */
   String upgrade(Server next, StepContext step) throws InterruptedException {
     PgUpgrade program = new PgUpgrade(server, next, folder());
-    Map<String, String> settings = program.settings();
+    PgUpgrade.Settings settings = program.settings(Map.of());
     OwnedFiles.rename(server.data().path(), oldData());
     program.link(oldData(), settings);
     server.programs().require(
