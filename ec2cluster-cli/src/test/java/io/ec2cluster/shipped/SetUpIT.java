@@ -1,12 +1,11 @@
 package io.ec2cluster.shipped;
 
-import java.util.List;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -134,11 +133,14 @@ class SetUpIT {
     "15, version       17, postgresql-17",
     "17, version       18, postgresql-common repository postgresql-18"
   })
-  void aNodeGetsTheVersionOfItsCluster(String parameter, String record, String installed, @TempDir Path folder) throws Exception {
+  void aNodeGetsTheVersionOfItsCluster(
+      String parameter, String record, String installed, @TempDir Path folder) throws Exception {
     StandInPrograms machine =
-        machine(folder,
+        machine(
+            folder,
             "trap - EXIT; prepare_machine() { :; }; hold_back() { :; }; set_up_database() { :; }; configure_database() { : >config.yaml; }\n"
-                + ": >installed; extra_packages= pgdg=pgdg postgres_version=%s; set_up_postgres".formatted(parameter));
+                + ": >installed; extra_packages= pgdg=pgdg postgres_version=%s; set_up_postgres"
+                    .formatted(parameter));
     machine.add("aws", "");
     machine.add("ec2cluster", "echo 'data id       15'; echo '" + record + "'");
     machine.add("apt-cache", "[ $2 != postgresql-17 ] || echo offered");
@@ -150,7 +152,9 @@ class SetUpIT {
 
     String output = machine.run("bash user-data 2>&1 | cat").output();
 
-    assertThat(String.join(" ", Files.readAllLines(folder.resolve("installed")))).as(output).isEqualTo(installed + " pgbouncer");
+    assertThat(String.join(" ", Files.readAllLines(folder.resolve("installed"))))
+        .as(output)
+        .isEqualTo(installed + " pgbouncer");
   }
 
   @ParameterizedTest

@@ -1,12 +1,11 @@
 package io.ec2cluster.e2e.postgres;
 
-import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Other major versions than the installed one, from conda-forge. They are fetched once. */
 enum CondaPostgres {
@@ -29,13 +28,25 @@ enum CondaPostgres {
 
   /** Not in the user's cache, which the server's user may be unable to enter. */
   Path bin() {
-    Path prefix = Path.of("/var/tmp", "ec2cluster-%s-postgresql-%s".formatted(System.getProperty("user.name"), release));
+    Path prefix =
+        Path.of(
+            "/var/tmp",
+            "ec2cluster-%s-postgresql-%s".formatted(System.getProperty("user.name"), release));
     Path complete = prefix.resolve("complete");
     try {
       if (!Files.exists(complete)) {
         Process fetch =
-            new ProcessBuilder("micromamba", "create", "--quiet", "--yes", "--prefix", prefix.toString(),
-                    "--override-channels", "--channel", "conda-forge", "postgresql=" + release)
+            new ProcessBuilder(
+                    "micromamba",
+                    "create",
+                    "--quiet",
+                    "--yes",
+                    "--prefix",
+                    prefix.toString(),
+                    "--override-channels",
+                    "--channel",
+                    "conda-forge",
+                    "postgresql=" + release)
                 .redirectErrorStream(true)
                 .start();
         String said = new String(fetch.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -1,25 +1,24 @@
 package io.ec2cluster.e2e.postgres;
 
-import java.util.function.Consumer;
-import java.sql.DriverManager;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import io.ec2cluster.internal.os.fake.LoopbackPorts;
-import com.google.common.collect.ObjectArrays;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import io.ec2cluster.e2e.support.ToolRun;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.sql.Connection;
-import java.sql.Statement;
+import com.google.common.collect.ObjectArrays;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.Eventually;
+import io.ec2cluster.e2e.support.ToolRun;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What {@code upgrade-major} refuses, and what it does when it is cut off. */
 @Tag("ci")
@@ -40,7 +39,13 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     assertRefused(2, "exactly one of");
     assertRefused(2, "expected a later major version", "--to", "13");
     assertRefused(2, "install postgresql-51", "--to", "51");
-    assertRefused(2, "expected the programs of PostgreSQL " + NEW, "--to", NEW, "--bin-directory", CondaPostgres.EARLIER.bin().toString());
+    assertRefused(
+        2,
+        "expected the programs of PostgreSQL " + NEW,
+        "--to",
+        NEW,
+        "--bin-directory",
+        CondaPostgres.EARLIER.bin().toString());
     assertRefused(2, "[i-12, i-13]", "--to", NEW, "--way-back", "i-99");
     assertThat(upgrade(second, "--to", NEW).expect(3).text("message")).contains("run this on i-11");
     nodes.sql(first, "SELECT pg_create_logical_replication_slot('feed', 'pgoutput')");
@@ -48,7 +53,9 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     nodes.sql(first, "SELECT pg_drop_replication_slot('feed')");
     nodes.sql(first, "CREATE TABLE odd (x regproc)");
     assertRefused(3, "public.odd.x", "--to", NEW);
-    nodes.sql(first, "DROP TABLE odd; CREATE EXTENSION citext; UPDATE pg_extension SET extname = 'rare' WHERE extname = 'citext'");
+    nodes.sql(
+        first,
+        "DROP TABLE odd; CREATE EXTENSION citext; UPDATE pg_extension SET extname = 'rare' WHERE extname = 'citext'");
     assertRefused(3, "lacks the extensions [rare]", "--to", NEW);
     nodes.sql(first, "DROP EXTENSION rare");
     upgrade(first, "--to", NEW, "--dry-run").expect(0);
@@ -56,11 +63,14 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     assertRefused(3, "on i-13: expected a running replica", "--to", NEW);
 
     assertThat(nodes.sql(first, MaintenanceScenario.STARTED)).isEqualTo(started);
-    assertThat(List.of(first, second, third)).flatMap(node -> BackedUpNodes.beside(node, "upgrade")).isEmpty();
+    assertThat(List.of(first, second, third))
+        .flatMap(node -> BackedUpNodes.beside(node, "upgrade"))
+        .isEmpty();
   }
 
   private void assertRefused(int code, String why, String... options) {
-    assertThat(upgrade(first, ObjectArrays.concat(options, "--dry-run")).expect(code).toString()).contains(why);
+    assertThat(upgrade(first, ObjectArrays.concat(options, "--dry-run")).expect(code).toString())
+        .contains(why);
   }
 
   @Test
@@ -73,10 +83,13 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     nodes.sql(first, "ALTER SYSTEM SET work_mem = '7MB'");
     List<String> steps = upgrade(first, ObjectArrays.concat(ALONE, "--dry-run")).expect(0).steps();
 
-    for (String step : List.of("make the new catalogs", "stop postgres", "release the role", "run pg_upgrade")) {
+    for (String step :
+        List.of("make the new catalogs", "stop postgres", "release the role", "run pg_upgrade")) {
       nodes.killed(first, Moment.AFTER, steps.indexOf(step), command(ALONE)).expect(137);
       upgrade(first, "--undo").expect(0);
-      assertThat(nodes.sql(first, VERSION) + " " + nodes.sql(first, ROWS)).as(step).isEqualTo(OLD + " 1");
+      assertThat(nodes.sql(first, VERSION) + " " + nodes.sql(first, ROWS))
+          .as(step)
+          .isEqualTo(OLD + " 1");
     }
     duringPgUpgrade(ProcessHandle::destroy);
     assertThat(nodes.sql(first, VERSION)).as("after Ctrl-C").isEqualTo(OLD);
@@ -110,7 +123,9 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     nodes.sql(first, SqlWriter.PREPARATION);
     List<String> steps = upgrade(first, "--to", NEW, "--dry-run").expect(0).steps();
 
-    nodes.killed(first, Moment.AFTER, steps.indexOf("record the new version"), command("--to", NEW)).expect(137);
+    nodes
+        .killed(first, Moment.AFTER, steps.indexOf("record the new version"), command("--to", NEW))
+        .expect(137);
     agents.get(first).process().destroyForcibly();
     // Longer than a takeover would need.
     nodes.sql(second, "SELECT pg_sleep(15)");
@@ -118,7 +133,8 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     startAgent(first);
     SqlWriter writer = nodes.writerByName();
     try (writer) {
-      ToolRun run = nodes.start(first, command("--to", NEW)).awaitOutput("done: stop the old replicas");
+      ToolRun run =
+          nodes.start(first, command("--to", NEW)).awaitOutput("done: stop the old replicas");
       assertThat(writer.acknowledged()).isEmpty();
       run.await().expect(0);
       writer.awaitProgress();
@@ -132,11 +148,17 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
   void theWayBackIsTakenAfterTheUpgradeWasKilledBeforeTheStart() throws Exception {
     start(second);
     String[] options = {"--to", NEW, "--way-back", second.id()};
-    List<String> steps = upgrade(first, ObjectArrays.concat(options, "--dry-run")).expect(0).steps();
-    nodes.killed(first, Moment.AFTER, steps.indexOf("record the new version"), command(options)).expect(137);
+    List<String> steps =
+        upgrade(first, ObjectArrays.concat(options, "--dry-run")).expect(0).steps();
+    nodes
+        .killed(first, Moment.AFTER, steps.indexOf("record the new version"), command(options))
+        .expect(137);
 
     List<String> back = upgrade(second, "--undo", ACCEPT, "--dry-run").expect(0).steps();
-    nodes.killed(second, Moment.AFTER, back.indexOf("record the old version"), command("--undo", ACCEPT)).expect(137);
+    nodes
+        .killed(
+            second, Moment.AFTER, back.indexOf("record the old version"), command("--undo", ACCEPT))
+        .expect(137);
     upgrade(second, "--undo", ACCEPT).expect(0);
 
     nodes.assertReplicates(second, List.of(first));
@@ -146,29 +168,48 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
   @Test
   void aLogicalSlotIsKeptAndThePoolerHoldsItsClients() throws Exception {
     int port = LoopbackPorts.free();
-    Files.writeString(Files.createDirectories(nodes.folder().resolve("cloud/ssm")).resolve("password"), "of-everybody");
+    Files.writeString(
+        Files.createDirectories(nodes.folder().resolve("cloud/ssm")).resolve("password"),
+        "of-everybody");
     edit(
         CondaPostgres.EARLIER.bin().toString(),
-        CondaPostgres.RECENT.bin() + "\n  pooler: true\n  pooler-port: " + port
+        CondaPostgres.RECENT.bin()
+            + "\n  pooler: true\n  pooler-port: "
+            + port
             + "\n  password: ssm:/password\n  hba: ['host all writer 127.0.0.0/8 scram-sha-256']");
     edit("16MB", "16MB, wal_level: logical");
     start(second);
-    String[] options = {"--to", CondaPostgres.LATEST.version(), "--bin-directory", CondaPostgres.LATEST.bin().toString(), "--way-back", "none"};
+    String[] options = {
+      "--to",
+      CondaPostgres.LATEST.version(),
+      "--bin-directory",
+      CondaPostgres.LATEST.bin().toString(),
+      "--way-back",
+      "none"
+    };
     nodes.sql(first, "SELECT pg_create_logical_replication_slot('feed', 'test_decoding')");
     nodes.sql(first, "INSERT INTO kept VALUES (2)");
 
-    assertThat(upgrade(first, options).expect(5).text("message")).contains("\"feed\" has not consumed");
+    assertThat(upgrade(first, options).expect(5).text("message"))
+        .contains("\"feed\" has not consumed");
     assertThat(nodes.sql(first, VERSION)).isEqualTo(CondaPostgres.RECENT.version());
     nodes.sql(first, "SELECT count(*) FROM pg_logical_slot_get_changes('feed', NULL, NULL)");
-    String url = "jdbc:postgresql://%s:%d/postgres?user=writer&password=writer&preferQueryMode=simple".formatted(second.address(), port);
-    try (Connection client = DriverManager.getConnection(url); Statement statement = client.createStatement()) {
+    String url =
+        "jdbc:postgresql://%s:%d/postgres?user=writer&password=writer&preferQueryMode=simple"
+            .formatted(second.address(), port);
+    try (Connection client = DriverManager.getConnection(url);
+        Statement statement = client.createStatement()) {
       ToolRun run = nodes.start(first, command(options)).awaitOutput("done: release the role");
       statement.execute("INSERT INTO written VALUES ('pooled', 1)");
       run.await().expect(0);
     }
 
     assertThat(nodes.sql(second, VERSION)).isEqualTo(CondaPostgres.LATEST.version());
-    assertThat(nodes.sql(first, "SELECT data FROM pg_logical_slot_get_changes('feed', NULL, NULL)")).contains("'pooled'");
+    assertThat(nodes.sql(first, "SELECT data FROM pg_logical_slot_get_changes('feed', NULL, NULL)"))
+        .contains("'pooled'");
+    assertThat(agents.get(first).errors())
+        .content()
+        .doesNotContain("the agent resumes the clients");
     awaitCandidates(first, 1);
   }
 }

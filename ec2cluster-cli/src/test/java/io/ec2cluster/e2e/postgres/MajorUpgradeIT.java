@@ -1,22 +1,22 @@
 package io.ec2cluster.e2e.postgres;
 
-import java.io.IOException;
-
-import java.time.Duration;
-import java.nio.file.Files;
-import java.util.List;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import io.ec2cluster.e2e.support.ToolResult;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.Eventually;
+import io.ec2cluster.e2e.support.ToolResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/** {@code upgrade-major} on three nodes. {@code -Dec2cluster.test.megabytes} adds data to measure with. */
+/**
+ * {@code upgrade-major} on three nodes. {@code -Dec2cluster.test.megabytes} adds data to measure
+ * with.
+ */
 @Tag("ci")
 @Timeout(900)
 class MajorUpgradeIT extends MajorUpgradeScenario {
@@ -28,8 +28,10 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
   void threeNodesUpgradeUnderWritesSurviveATakeoverAndRestoreAnEarlierBackup() throws Exception {
     useBackups();
     start(second, third);
-    nodes.sql(first, "CREATE TABLE ballast AS SELECT n, repeat('x', 990) FROM generate_series(1, %d * 896) n"
-        .formatted(Integer.getInteger("ec2cluster.test.megabytes", 1)));
+    nodes.sql(
+        first,
+        "CREATE TABLE ballast AS SELECT n, repeat('x', 990) FROM generate_series(1, %d * 896) n"
+            .formatted(Integer.getInteger("ec2cluster.test.megabytes", 1)));
     nodes.run(first, "backup", "now").expect(0);
     nodes.sql(first, "INSERT INTO kept VALUES (2)");
     String before = nodes.sql(first, "SELECT clock_timestamp() FROM pg_sleep(1)");
@@ -42,18 +44,26 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
       ToolResult upgraded = upgrade(first, "--to", NEW).expect(0);
       writer.awaitProgress();
       System.out.println(upgraded.errors());
-      System.out.printf("%s without writes, for %s, at load %s%n", writer.longestBreak(),
-          nodes.sql(first, "SELECT pg_size_pretty(pg_database_size('postgres'))"), Files.readString(Path.of("/proc/loadavg")));
-      assertThat(upgraded.errors()).contains("the primary confirms commits alone", "i-13 stays stopped");
+      System.out.printf(
+          "%s without writes, for %s, at load %s%n",
+          writer.longestBreak(),
+          nodes.sql(first, "SELECT pg_size_pretty(pg_database_size('postgres'))"),
+          Files.readString(Path.of("/proc/loadavg")));
+      assertThat(upgraded.errors())
+          .contains("the primary confirms commits alone", "i-13 stays stopped");
     }
 
-    assertThat(Files.getAttribute(first.data().resolve(nodes.sql(first, FILE)), "unix:ino")).as("no row is copied").isEqualTo(inode);
+    assertThat(Files.getAttribute(first.data().resolve(nodes.sql(first, FILE)), "unix:ino"))
+        .as("no row is copied")
+        .isEqualTo(inode);
     assertThat(List.of(first, second)).map(node -> nodes.sql(node, VERSION)).containsOnly(NEW);
-    assertThat(nodes.sql(first, "SELECT count(*) FROM pg_stats WHERE tablename = 'ballast'")).isEqualTo("2");
-    assertThat(nodes.startWithText(second, "lease", "show").await().output()).contains("\nversion       " + NEW + "\n");
+    assertThat(nodes.sql(first, "SELECT count(*) FROM pg_stats WHERE tablename = 'ballast'"))
+        .isEqualTo("2");
+    assertThat(nodes.startWithText(second, "lease", "show").await().output())
+        .contains("\nversion       " + NEW + "\n");
     assertThat(nodes.isRunning(third)).isFalse();
-assertThat(nodes.status(first).output()).contains("i-13 stays stopped as the way back");
-assertThat(nodes.sql(first, "SELECT slot_name FROM pg_replication_slots")).isEqualTo("i_12");
+    assertThat(nodes.status(first).output()).contains("i-13 stays stopped as the way back");
+    assertThat(nodes.sql(first, "SELECT slot_name FROM pg_replication_slots")).isEqualTo("i_12");
     awaitCandidates(first, 1);
     assertThat(nodes.sql(first, "SHOW synchronous_standby_names")).isEqualTo("ANY 1 (\"i-12\")");
 
@@ -61,14 +71,20 @@ assertThat(nodes.sql(first, "SELECT slot_name FROM pg_replication_slots")).isEqu
     nodes.kill(first);
     Eventually.holds(() -> assertThat(nodes.primaryAddress()).contains(second.address()));
     assertHasAll(second, writer);
-    assertThat(nodes.run(third, "promote", "--force").expect(3).text("message")).contains("nothing overrides this");
-    assertThat(nodes.run(third, "rejoin", "--reclone", "--discard").expect(3).text("message")).contains("this node has " + OLD);
-assertThat(upgrade(third, "--to", NEW).expect(3).text("message")).contains("this node is the way back");
-assertThat(versionOfFiles(third)).isEqualTo(OLD);
+    assertThat(nodes.run(third, "promote", "--force").expect(3).text("message"))
+        .contains("nothing overrides this");
+    assertThat(nodes.run(third, "rejoin", "--reclone", "--discard").expect(3).text("message"))
+        .contains("this node has " + OLD);
+    assertThat(upgrade(third, "--to", NEW).expect(3).text("message"))
+        .contains("this node is the way back");
+    assertThat(versionOfFiles(third)).isEqualTo(OLD);
 
     nodes.sql(second, "DELETE FROM kept");
     nodes.run(second, "restore", "--to", before, "--table", "kept").expect(0);
-    String copy = nodes.sql(second, "SELECT oid::regclass FROM pg_class WHERE relname = 'kept' AND oid <> 'kept'::regclass");
+    String copy =
+        nodes.sql(
+            second,
+            "SELECT oid::regclass FROM pg_class WHERE relname = 'kept' AND oid <> 'kept'::regclass");
     assertThat(nodes.sql(second, ROWS.replace("kept", copy))).isEqualTo("1,2");
   }
 
@@ -82,7 +98,8 @@ assertThat(versionOfFiles(third)).isEqualTo(OLD);
     String before = nodes.sql(first, "SELECT clock_timestamp() FROM pg_sleep(1)");
     nodes.sql(first, "INSERT INTO kept VALUES (3)");
 
-    assertThat(upgrade(first, "--to", NEW).expect(3).text("message")).contains("no replica can be spared", "--way-back i-12");
+    assertThat(upgrade(first, "--to", NEW).expect(3).text("message"))
+        .contains("no replica can be spared", "--way-back i-12");
     upgrade(first, "--to", NEW, "--way-back", second.id()).expect(0);
     nodes.run(first, "restart", "--all", "--pending").expect(0);
     assertThat(versionOfFiles(second)).isEqualTo(OLD);
@@ -119,7 +136,9 @@ assertThat(versionOfFiles(third)).isEqualTo(OLD);
     upgrade(third, "--undo", ACCEPT).expect(0);
 
     nodes.assertReplicates(third, List.of(first, second));
-    assertThat(List.of(first, second, third)).map(node -> nodes.sql(node, VERSION) + " " + nodes.sql(node, ROWS)).containsOnly(OLD + " 1");
+    assertThat(List.of(first, second, third))
+        .map(node -> nodes.sql(node, VERSION) + " " + nodes.sql(node, ROWS))
+        .containsOnly(OLD + " 1");
     nodes.run(third, "backup", "verify").expect(0);
     awaitCandidates(third, 2);
   }

@@ -1,26 +1,24 @@
 package io.ec2cluster.e2e.postgres;
 
-import java.io.IOException;
-
-import org.junit.jupiter.api.AfterEach;
-import io.ec2cluster.e2e.support.AgentHttpClient;
-import java.nio.file.Files;
-import java.util.LinkedHashMap;
-import java.util.List;
-import io.ec2cluster.internal.os.fake.LoopbackPorts;
-import java.util.Map;
-import com.google.common.collect.ObjectArrays;
-import java.nio.file.Path;
-import io.ec2cluster.e2e.support.RowWriter;
-import io.ec2cluster.e2e.support.ToolResult;
-import io.ec2cluster.e2e.support.ToolRun;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import com.google.common.collect.ObjectArrays;
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
+import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.Eventually;
+import io.ec2cluster.e2e.support.RowWriter;
+import io.ec2cluster.e2e.support.ToolResult;
+import io.ec2cluster.e2e.support.ToolRun;
+import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 
 /** Nodes of an earlier major version, with agents. */
 abstract class MajorUpgradeScenario {
@@ -40,7 +38,9 @@ abstract class MajorUpgradeScenario {
   MajorUpgradeScenario() throws IOException {
     nodes =
         new PostgresNodes(
-            BackEnd.local().failingOver(agentPort).with("bin-directory: " + CondaPostgres.EARLIER.bin(), ""));
+            BackEnd.local()
+                .failingOver(agentPort)
+                .with("bin-directory: " + CondaPostgres.EARLIER.bin(), ""));
     first = nodes.node(11);
     second = nodes.node(12);
     third = nodes.node(13);
@@ -83,8 +83,13 @@ abstract class MajorUpgradeScenario {
 
   void awaitCandidates(Node primary, int count) {
     Eventually.holds(() ->
-        assertThatCode(() -> assertThat(new AgentHttpClient(primary.address(), agentPort).await("/primary", 200).metric("ec2cluster_failover_candidates", ""))
-            .isEqualTo(count)).doesNotThrowAnyException());
+        assertThatCode(() ->
+                assertThat(
+                        new AgentHttpClient(primary.address(), agentPort)
+                            .await("/primary", 200)
+                            .metric("ec2cluster_failover_candidates", ""))
+                    .isEqualTo(count))
+            .doesNotThrowAnyException());
   }
 
   static String[] command(String... options) {

@@ -1,7 +1,5 @@
 package io.ec2cluster.internal.commands.backup;
 
-import io.ec2cluster.internal.commands.maintenance.MajorVersions;
-
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.NoSettings;
@@ -10,6 +8,7 @@ import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.backup.BackupSchedule;
 import io.ec2cluster.internal.backup.Inventory;
 import io.ec2cluster.internal.backup.TrialRestore;
+import io.ec2cluster.internal.commands.maintenance.MajorVersions;
 import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.os.text.SafeText;
 import io.ec2cluster.internal.plan.NodeLock;

@@ -1,8 +1,5 @@
 package io.ec2cluster.internal.commands.lease;
 
-import io.ec2cluster.internal.store.record.DataVersions;
-import io.ec2cluster.internal.store.record.RoleView;
-
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.internal.health.status.RoleStoreAndDnsStatus;
 import io.ec2cluster.internal.health.status.StatusText;
@@ -14,6 +11,8 @@ import io.ec2cluster.internal.primary.admission.PrimaryAdmission.Moment;
 import io.ec2cluster.internal.primary.admission.StartChecks;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.steps.ServerClaim;
+import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.LeaseCheckReport;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.NodeData;
@@ -57,7 +56,8 @@ public final class LeaseQueries {
     return versions.current().map("version       %d\n"::formatted).orElse("")
         + versions
             .wayBack()
-            .map(kept -> "way back      %s, with version %d\n".formatted(kept.instanceId(), kept.version()))
+            .map(kept ->
+                "way back      %s, with version %d\n".formatted(kept.instanceId(), kept.version()))
             .orElse("");
   }
 

@@ -1,12 +1,12 @@
 package io.ec2cluster.internal.commands.maintenance;
 
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
-import java.util.Optional;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.RoleEngine;
-import io.ec2cluster.internal.store.record.RoleRecord;
+import java.util.Optional;
 
 /**
  * A member's part in a change of the major version. The planner of the engine's own operation
@@ -22,7 +22,8 @@ public interface MajorVersions {
   /** Empty if the engine cannot change its version. */
   static Optional<MajorVersions> of(RoleEngine engine) {
     for (Operation<?> operation : engine.operations()) {
-      if (operation instanceof Change<?> change && change.planner() instanceof MajorVersions found) {
+      if (operation instanceof Change<?> change
+          && change.planner() instanceof MajorVersions found) {
         return Optional.of(found);
       }
     }

@@ -113,7 +113,9 @@ public final class RequestedWork {
       throws InterruptedException {
     if (request.kind() == WorkRequest.Kind.UPGRADE) {
       // The way back is also taken while no primary is published.
-      return MajorVersions.of(engine).orElseThrow().requested(context, request.successor().orElse(""));
+      return MajorVersions.of(engine)
+          .orElseThrow()
+          .requested(context, request.successor().orElse(""));
     }
     RoleRecord record = NodeRestart.published(context);
     boolean primary = record.isOwnedBy(request.member());
@@ -145,7 +147,7 @@ public final class RequestedWork {
             .restart(request.kind() == WorkRequest.Kind.RESTART_PENDING, request.acceptsLoss());
       }
       case UPGRADE -> throw new IllegalStateException("planned above");
- case HANDOVER ->
+      case HANDOVER ->
           handover.apply(
               new HandoverOptions(
                   request.successor(),

@@ -1,7 +1,5 @@
 package io.ec2cluster.internal.commands.maintenance;
 
-import io.ec2cluster.internal.store.record.DataVersions;
-
 import com.google.common.collect.ImmutableMap;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.Outcome;
@@ -20,6 +18,7 @@ import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.primary.steps.Membership;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.store.Members;
+import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.OwnerLife;
@@ -165,7 +164,10 @@ public final class RollingRestart {
     view.record()
         .flatMap(record -> new DataVersions(record).wayBack())
         .map(kept -> others.remove(kept.instanceId()))
-        .ifPresent(kept -> context.progress().note(kept.instanceId() + " is left out: it is the way back of an upgrade"));
+        .ifPresent(kept ->
+            context
+                .progress()
+                .note(kept.instanceId() + " is left out: it is the way back of an upgrade"));
     Map<String, InstanceState> instances =
         others.isEmpty() ? Map.of() : context.cloud().instances(context.cluster(), others.keySet());
     for (Member other : others.values()) {

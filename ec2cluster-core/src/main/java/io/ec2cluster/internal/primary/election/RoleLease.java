@@ -1,13 +1,12 @@
 package io.ec2cluster.internal.primary.election;
 
-import io.ec2cluster.internal.store.record.DataVersions;
-
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.dns.ChangeConflictException;
 import io.ec2cluster.internal.store.ClusterStore;
 import io.ec2cluster.internal.store.PrimaryNameRecords;
 import io.ec2cluster.internal.store.RoleWriter;
+import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleRecordBuilder;
 import io.ec2cluster.internal.store.record.RoleState;
@@ -162,7 +161,11 @@ public final class RoleLease {
   public void endWayBack(RoleView view) {
     RoleRecord record = existing(view);
     RoleRecord next =
-        record.change().others(new DataVersions(record).withoutWayBack()).token(record.token()).build();
+        record
+            .change()
+            .others(new DataVersions(record).withoutWayBack())
+            .token(record.token())
+            .build();
     writer.replaceOnce("end of the way back", view, next);
   }
 

@@ -1,7 +1,5 @@
 package io.ec2cluster.internal.primary.election;
 
-import java.util.Map;
-
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.internal.store.ClusterStore;
@@ -13,6 +11,7 @@ import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleState;
 import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.RoleNames;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;

@@ -1,13 +1,13 @@
 package io.ec2cluster.internal.store.record;
 
-import com.google.common.collect.Iterables;
 import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import com.google.common.base.Splitter;
 
 /**
  * What the role record says about major versions, stored as {@code versions=DATA:14,DATA:15} and
@@ -40,7 +40,9 @@ public record DataVersions(RoleRecord record) {
     List<String> parts =
         Splitter.on(':').limit(2).splitToList(record.others().getOrDefault(WAY_BACK, ""));
     String identity = parts.getFirst();
-    return parts.size() < 2 || current().isEmpty() || record.dataIdentity().equals(Optional.of(identity))
+    return parts.size() < 2
+            || current().isEmpty()
+            || record.dataIdentity().equals(Optional.of(identity))
         ? Optional.empty()
         : of(identity).map(version -> new WayBack(parts.getLast(), identity, version));
   }

@@ -78,7 +78,8 @@ record BackupRun(Server server, Request request, StepContext step) {
     } else {
       Instant since =
           Comparators.min(step.time().now().minus(keep), request.since().orElse(Instant.MAX));
-      for (List<String> call : new BackupRetention(since, request.kept()).calls(after.allBackups())) {
+      for (List<String> call :
+          new BackupRetention(since, request.kept()).calls(after.allBackups())) {
         run(call, "deleting old backups in ");
       }
     }

@@ -1,25 +1,24 @@
 package io.ec2cluster.postgres.internal.backup;
 
-import java.util.ArrayList;
-import io.ec2cluster.spi.Backups;
-import io.ec2cluster.internal.store.record.DataVersions;
-import java.util.HashMap;
-import java.time.Instant;
 import com.google.common.primitives.Ints;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.primary.steps.RoleRecords;
+import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.postgres.internal.server.OtherVersion;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Backups;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import io.ec2cluster.postgres.internal.server.OtherVersion;
-import io.ec2cluster.RefusedException;
-import io.ec2cluster.internal.primary.steps.RoleRecords;
-import io.ec2cluster.postgres.internal.server.Server;
 import java.util.stream.Stream;
-import io.ec2cluster.UsageException;
 
 /** The backups from before and after major upgrades, as one repository. */
 record Generations(Server server, Stanza stanza) {
-  
 
   /** The generation that a restore reads. */
   Stanza at(Optional<Instant> time) {
@@ -38,7 +37,8 @@ record Generations(Server server, Stanza stanza) {
   boolean areOurs(String... identities) {
     return RoleRecords.find(server.context())
         .map(DataVersions::new)
-        .filter(versions -> Stream.of(identities).allMatch(identity -> versions.of(identity).isPresent()))
+        .filter(versions ->
+            Stream.of(identities).allMatch(identity -> versions.of(identity).isPresent()))
         .isPresent();
   }
 
@@ -49,13 +49,24 @@ record Generations(Server server, Stanza stanza) {
     Map<String, String> flaws = new HashMap<>(current.flaws());
     Map<String, String> notes = new HashMap<>();
     Optional<Instant> until = Optional.empty();
-    for (Stanza generation : stanza.generations().stream().filter(one -> !one.isCurrent()).toList()) {
+    for (Stanza generation :
+        stanza.generations().stream().filter(one -> !one.isCurrent()).toList()) {
       Archive archive = generation.archive(exact);
-      BackupSurvey survey = BackupSurvey.of(exact ? programsFor(generation).orElse(server) : server, generation, archive, OptionalInt.empty());
-      Backups.Catalog earlier = (exact ? survey.dated(OptionalInt.empty()) : survey).catalog(archive.notes());
+      BackupSurvey survey =
+          BackupSurvey.of(
+              exact ? programsFor(generation).orElse(server) : server,
+              generation,
+              archive,
+              OptionalInt.empty());
+      Backups.Catalog earlier =
+          (exact ? survey.dated(OptionalInt.empty()) : survey).catalog(archive.notes());
       backups.addAll(earlier.backups());
       for (Backups.Span span : earlier.spans()) {
-        spans.add(span.latest() ? new Backups.Span(span.backup(), span.from(), span.until(), false, Optional.empty()) : span);
+        spans.add(
+            span.latest()
+                ? new Backups.Span(
+                    span.backup(), span.from(), span.until(), false, Optional.empty())
+                : span);
       }
       flaws.putAll(earlier.flaws());
       notes.putAll(earlier.notes());
@@ -64,7 +75,8 @@ record Generations(Server server, Stanza stanza) {
     backups.addAll(current.backups());
     spans.addAll(current.spans());
     notes.putAll(current.notes());
-    return new Backups.Catalog(backups, current.logUntil().isPresent() ? current.logUntil() : until, spans, flaws, notes);
+    return new Backups.Catalog(
+        backups, current.logUntil().isPresent() ? current.logUntil() : until, spans, flaws, notes);
   }
 
   /** Without its programs, the log of a generation is dated by its files. */

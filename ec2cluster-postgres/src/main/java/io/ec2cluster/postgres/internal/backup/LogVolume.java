@@ -17,7 +17,8 @@ public final class LogVolume {
   private LogVolume() {}
 
   /** Moves the log of restored data to a new folder beside the old log, which stays as it is. */
-  public static void keep(Server server, Path restored, StepContext step) throws InterruptedException {
+  public static void keep(Server server, Path restored, StepContext step)
+      throws InterruptedException {
     Path link = server.data().path().resolve("pg_wal");
     if (!Files.isSymbolicLink(link)) {
       return;

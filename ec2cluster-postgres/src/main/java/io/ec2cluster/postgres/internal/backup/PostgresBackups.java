@@ -1,11 +1,6 @@
 package io.ec2cluster.postgres.internal.backup;
 
-import io.ec2cluster.postgres.internal.format.DebianCluster;
-import io.ec2cluster.postgres.internal.format.PostgresLayout;
-
-import io.ec2cluster.postgres.internal.server.OtherVersion;
 import com.google.common.base.Suppliers;
-
 import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -19,8 +14,11 @@ import io.ec2cluster.postgres.internal.backup.ScratchServer.Purpose;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.format.DebianCluster;
+import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.MajorVersionCheck;
+import io.ec2cluster.postgres.internal.server.OtherVersion;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
 import io.ec2cluster.postgres.internal.table.TableRestore;
@@ -126,7 +124,10 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     try {
       BackupSurvey survey = BackupSurvey.of(servers.get(), stanza, archive, OptionalInt.empty());
       listed = Optional.of(survey).filter(any -> location.equals(program().to()));
-      return generations.before((exact ? survey.dated(OptionalInt.empty()) : survey).catalog(DaemonThreads.resultOf(notes)), exact);
+      return generations.before(
+          (exact ? survey.dated(OptionalInt.empty()) : survey)
+              .catalog(DaemonThreads.resultOf(notes)),
+          exact);
     } finally {
       notes.cancel(true);
     }
@@ -144,11 +145,14 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     Server server = servers.get();
     Stanza stanza = Stanza.read(server, location);
     if (location.equals(program().to())
-        && !stanza.generations().isEmpty() && Files.exists(server.data().path().resolve("global/pg_control"))
+        && !stanza.generations().isEmpty()
+        && Files.exists(server.data().path().resolve("global/pg_control"))
         && ruin().isEmpty()) {
       ControlFile control = server.data().control();
       if (!stanza.identity().equals(Optional.of(control.systemIdentifier()))
-          && !new DebianDefaultCluster(server).isUntouched(control) && !new Generations(server, stanza).areOurs(stanza.identity().orElse(""), control.systemIdentifier())) {
+          && !new DebianDefaultCluster(server).isUntouched(control)
+          && !new Generations(server, stanza)
+              .areOurs(stanza.identity().orElse(""), control.systemIdentifier())) {
         throw new RefusedException(
             "%s holds the backups of another cluster: their system identifier is %s, that of %s is %s. Give backup.to another location; nothing overrides this"
                 .formatted(
@@ -314,7 +318,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
       }
       fetched = Optional.of(scratch.data());
       fetchedFor = Optional.of(server);
- fetchedIsCurrent = survey.stanza().isCurrent();
+      fetchedIsCurrent = survey.stanza().isCurrent();
     }
   }
 
@@ -330,12 +334,14 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     new StagedDataDirectory(servers.get()).requireNoMountPoint();
     program().require();
     boolean sound = flushed && ruin().isEmpty();
-    BackupSurvey survey = forRestore(location, time, sound ? OptionalInt.of(ownTimeline()) : OptionalInt.empty());
+    BackupSurvey survey =
+        forRestore(location, time, sound ? OptionalInt.of(ownTimeline()) : OptionalInt.empty());
     Stanza stanza = survey.stanza();
     // The other members learn of a change of version only from the role record.
     if (reading(survey).layout().version() != servers.get().layout().version()
         && !new Generations(servers.get(), stanza).areOurs(stanza.identity().orElse(""))) {
-      MajorVersionCheck.require(servers.get(), "the backup in " + location, stanza.version().orElseThrow());
+      MajorVersionCheck.require(
+          servers.get(), "the backup in " + location, stanza.version().orElseThrow());
     }
     return new Source(survey, sound);
   }
@@ -344,13 +350,18 @@ public final class PostgresBackups implements Backups, Backups.Tables {
       throws InterruptedException {
     Server server = servers.get();
     // Between a restore's plan and its flush the log has grown, but its backup is still there.
-    Generations generations = new Generations(server, flushed ? justListed(location) : read(location));
+    Generations generations =
+        new Generations(server, flushed ? justListed(location) : read(location));
     Stanza stanza = generations.at(time);
     if (stanza.isCurrent() && !location.equals(program().to())) {
-      stanza.version().ifPresent(version -> MajorVersionCheck.require(server, "the backup in " + location, version));
+      stanza
+          .version()
+          .ifPresent(
+              version -> MajorVersionCheck.require(server, "the backup in " + location, version));
     }
     OptionalInt own = stanza.isCurrent() ? timeline : OptionalInt.empty();
-    BackupSurvey survey = BackupSurvey.of(generations.reading(stanza), stanza, stanza.archive(true), own);
+    BackupSurvey survey =
+        BackupSurvey.of(generations.reading(stanza), stanza, stanza.archive(true), own);
     return time.isEmpty() && survey.isUnbroken() ? survey : survey.dated(own);
   }
 
@@ -381,7 +392,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     }
     BackupSurvey survey = forRestore(location, time, OptionalInt.empty());
     Server server = reading(survey);
- boolean running = false;
+    boolean running = false;
     try (ScratchServer scratch =
         new ScratchServer(server, survey.stanza(), Purpose.INSPECTION, folder)) {
       Recovery recovery = new Recovery(server, survey, scratch, time, step);
@@ -428,7 +439,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     BackupSurvey survey =
         forRestore(request.location(), request.time(), OptionalInt.of(ownTimeline()));
     Server reading = reading(survey);
-TableRestore table = new TableRestore(server, request, step);
+    TableRestore table = new TableRestore(server, request, step);
     Path folder = beside();
     try (ScratchServer scratch =
         new ScratchServer(reading, survey.stanza(), Purpose.EXTRACTION, folder)) {

@@ -46,7 +46,8 @@ final class Stanza {
 
   private List<JsonTree> own(String list) {
     return info.at(list).items().stream()
-        .filter(item -> data.map(entry -> entry.text("id")).equals(Optional.of(item.text("database", "id"))))
+        .filter(item ->
+            data.map(entry -> entry.text("id")).equals(Optional.of(item.text("database", "id"))))
         .toList();
   }
 
@@ -63,7 +64,8 @@ final class Stanza {
 
   /** Whether this is about the data that the stanza takes now. */
   boolean isCurrent() {
-    return data.map(entry -> entry.text("id")).equals(last(info.at("db")).map(entry -> entry.text("id")));
+    return data.map(entry -> entry.text("id"))
+        .equals(last(info.at("db")).map(entry -> entry.text("id")));
   }
 
   /** The backups of all generations. */
@@ -100,7 +102,7 @@ final class Stanza {
               .formatted(location, names, program.stanza()));
     }
     JsonTree info = all.stream().findFirst().orElse(new JsonTree(null));
- return new Stanza(server, location, info, last(info.at("db")));
+    return new Stanza(server, location, info, last(info.at("db")));
   }
 
   private static String problemOf(JsonTree stanza) {
@@ -199,7 +201,8 @@ final class Stanza {
             LongStream.of(ArchivedLog.USUAL_SIZE),
             LongStream.rangeClosed(20, 30).map(bits -> 1L << bits))
         .filter(size ->
-            own("backup").stream().skip(Math.max(0, backups.size() - 2))
+            own("backup").stream()
+                .skip(Math.max(0, backups.size() - 2))
                 .allMatch(one -> fits(one, new ArchivedLog(size))))
         .findFirst()
         .orElse(ArchivedLog.USUAL_SIZE);

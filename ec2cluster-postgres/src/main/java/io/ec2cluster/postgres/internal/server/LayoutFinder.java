@@ -67,8 +67,11 @@ public final class LayoutFinder {
     Optional<Path> ofUnit =
         unit.flatMap(RpmUnit::binDirectory)
             .filter(folder -> Files.isExecutable(folder.resolve("postgres")));
-    Path bin = stateDirectory.flatMap(state -> new NotedPrograms(state, data, settings).inUse(wanted))
- .or(settings::binDirectory).or(() -> ofUnit)
+    Path bin =
+        stateDirectory
+            .flatMap(state -> new NotedPrograms(state, data, settings).inUse(wanted))
+            .or(settings::binDirectory)
+            .or(() -> ofUnit)
             .orElseGet(() -> ProgramSearch.binDirectory(machine, wanted, data));
     int version = ProgramSearch.majorVersion(commands, bin);
     if (ofUnit.isPresent()
@@ -144,7 +147,8 @@ public final class LayoutFinder {
     // The package of another major version may have brought a cluster of its own.
     List<DebianCluster> members =
         candidates.stream()
-            .filter(cluster -> Files.exists(cluster.configDirectory().resolve("conf.d/ec2cluster.conf")))
+            .filter(cluster ->
+                Files.exists(cluster.configDirectory().resolve("conf.d/ec2cluster.conf")))
             .toList();
     if (members.size() == 1) {
       return new Place(members.get(0).dataDirectory(), members.get(0).sources());

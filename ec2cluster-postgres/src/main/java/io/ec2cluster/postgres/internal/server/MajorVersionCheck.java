@@ -14,7 +14,8 @@ public final class MajorVersionCheck {
   public static void require(Server node, String source, String version) {
     if (!version.equals(Integer.toString(node.layout().version()))) {
       throw new RefusedException(
-          "%1$s has PostgreSQL %2$s, and this node has %3$d in %4$s. If the cluster was upgraded, run 'ec2cluster postgres upgrade-major --to %2$s' here. Otherwise give this node PostgreSQL %2$s: in a stack set PostgresVersion to %2$s, in the Terraform module postgres_version, and replace this instance".formatted(source, version, node.layout().version(), node.layout().binDirectory()));
+          "%1$s has PostgreSQL %2$s, and this node has %3$d in %4$s. If the cluster was upgraded, run 'ec2cluster postgres upgrade-major --to %2$s' here. Otherwise give this node PostgreSQL %2$s: in a stack set PostgresVersion to %2$s, in the Terraform module postgres_version, and replace this instance"
+              .formatted(source, version, node.layout().version(), node.layout().binDirectory()));
     }
   }
 }

@@ -1,16 +1,16 @@
 package io.ec2cluster.postgres.internal.server;
 
+import io.ec2cluster.internal.os.state.StateFile;
+import io.ec2cluster.internal.os.text.QueryString;
+import io.ec2cluster.internal.os.text.Sha256;
+import io.ec2cluster.postgres.PostgresSettings;
+import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.nio.file.Path;
-import io.ec2cluster.postgres.internal.format.PostgresLayout;
-import io.ec2cluster.postgres.PostgresSettings;
-import io.ec2cluster.internal.os.text.QueryString;
-import io.ec2cluster.internal.os.text.Sha256;
-import io.ec2cluster.internal.os.state.StateFile;
 import java.util.TreeMap;
 
 /**
@@ -30,12 +30,14 @@ public final class NotedPrograms {
 
   NotedPrograms(Path stateDirectory, Path data, PostgresSettings settings) {
     this.file =
-        new StateFile(() -> stateDirectory.resolve("postgres-programs-" + Sha256.prefix(data.toString(), 8)));
+        new StateFile(
+            () -> stateDirectory.resolve("postgres-programs-" + Sha256.prefix(data.toString(), 8)));
     this.configured = settings.binDirectory().map(Path::toString).orElse("");
   }
 
   public static NotedPrograms of(Server server) {
-    return new NotedPrograms(server.context().stateDirectory(), server.data().path(), server.settings());
+    return new NotedPrograms(
+        server.context().stateDirectory(), server.data().path(), server.settings());
   }
 
   /** The folder that takes the place of the configured one, for data of this version or none. */

@@ -1,18 +1,17 @@
 package io.ec2cluster.postgres.internal.server;
 
-import java.util.Objects;
-import java.util.stream.Stream;
-import io.ec2cluster.host.UserRights;
-
-import io.ec2cluster.spi.CommandResult;
-import io.ec2cluster.postgres.internal.format.DebianCluster;
-import java.util.List;
-import java.util.Optional;
-import io.ec2cluster.host.OwnedFiles;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.host.UserRights;
+import io.ec2cluster.postgres.internal.format.DebianCluster;
+import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.spi.CommandResult;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * This node with the programs of another major version. Its data directory keeps its path, by which
@@ -20,7 +19,8 @@ import io.ec2cluster.UsageException;
  */
 public record OtherVersion(Server node) {
   /** Debian takes a cluster's version from the name of this folder (pg_lsclusters(1)). */
-  private static final String MOVE = "mkdir -p \"${2%/*}\" && mv -T \"$1\" \"$2\" && sync -f \"$2\"";
+  private static final String MOVE =
+      "mkdir -p \"${2%/*}\" && mv -T \"$1\" \"$2\" && sync -f \"$2\"";
 
   /** The node as it is, but with the programs that it has of a version. */
   public Server find(int version) throws InterruptedException {
@@ -30,17 +30,33 @@ public record OtherVersion(Server node) {
   /** The same with the programs in a given folder, if there is one. */
   public Server find(int version, Optional<Path> given) throws InterruptedException {
     Path folder =
-        given.map(this::trusted).or(() -> NotedPrograms.of(node).find(version))
+        given
+            .map(this::trusted)
+            .or(() -> NotedPrograms.of(node).find(version))
             .or(() -> ProgramSearch.packaged(node.machine(), version))
-            .orElseThrow(() -> new UsageException(
-                "found no programs of PostgreSQL %1$d on %2$s: install them, on Debian 'apt-get install postgresql-%1$d'. If they are in an unusual place, name it by --bin-directory of 'ec2cluster postgres upgrade-major'"
-                    .formatted(version, node.instanceId())));
+            .orElseThrow(() ->
+                new UsageException(
+                    "found no programs of PostgreSQL %1$d on %2$s: install them, on Debian 'apt-get install postgresql-%1$d'. If they are in an unusual place, name it by --bin-directory of 'ec2cluster postgres upgrade-major'"
+                        .formatted(version, node.instanceId())));
     PostgresLayout now = node.layout();
     Server other =
-        node.with(new PostgresLayout(version, folder, now.dataDirectory(), now.configDirectory(),
-            now.debian(), now.user(), now.port(), now.logFile()));
+        node.with(
+            new PostgresLayout(
+                version,
+                folder,
+                now.dataDirectory(),
+                now.configDirectory(),
+                now.debian(),
+                now.user(),
+                now.port(),
+                now.logFile()));
     CommandResult said =
-        other.programs().run(other.programs().as(List.of("/bin/sh", "-c", "\"$0\"/postgres -V", folder.toString())));
+        other
+            .programs()
+            .run(
+                other
+                    .programs()
+                    .as(List.of("/bin/sh", "-c", "\"$0\"/postgres -V", folder.toString())));
     if (!said.output().matches("(?s)postgres \\(PostgreSQL\\) " + version + "\\D.*")) {
       throw new UsageException(
           "expected the programs of PostgreSQL %d in %s on %s, for the user '%s'; found: %s"
@@ -49,18 +65,21 @@ public record OtherVersion(Server node) {
     return other;
   }
 
-  /** The folder may come with a request from another node, and root asks its program for the version. */
+  /**
+   * The folder may come with a request from another node, and root asks its program for the
+   * version.
+   */
   private Path trusted(Path given) {
     Path folder = LayoutFinder.normal(given);
     Stream<Path> parts =
         Stream.of(folder, LayoutFinder.normal(folder.resolve("postgres")))
             .flatMap(path -> Stream.iterate(path, Objects::nonNull, Path::getParent));
-      if (node.machine().privileged() && parts.anyMatch(part -> !UserRights.owners(part).isEmpty())) {
-        throw new UsageException(
-            "--bin-directory: found %s on %s, expected programs that belong to root, like all folders above them"
-                .formatted(given, node.instanceId()));
-}
-return folder;
+    if (node.machine().privileged() && parts.anyMatch(part -> !UserRights.owners(part).isEmpty())) {
+      throw new UsageException(
+          "--bin-directory: found %s on %s, expected programs that belong to root, like all folders above them"
+              .formatted(given, node.instanceId()));
+    }
+    return folder;
   }
 
   /**
@@ -83,7 +102,9 @@ return folder;
   private void moveDebianCluster(DebianCluster cluster, int version) throws InterruptedException {
     Path place = debianPlace(cluster, version);
     if (!place.equals(cluster.configDirectory())) {
-      List<String> move = List.of("/bin/sh", "-c", MOVE, "sh", cluster.configDirectory().toString(), place.toString());
+      List<String> move =
+          List.of(
+              "/bin/sh", "-c", MOVE, "sh", cluster.configDirectory().toString(), place.toString());
       node.programs().require(node.programs().as(move), "moving the settings to " + place);
     }
     // Any version is replaced, because an earlier run may have ended right after the move.
@@ -93,12 +114,23 @@ return folder;
         .rewrite(
             conf,
             OwnedFiles.read(conf)
-                .replaceAll("(?<=/etc/postgresql/)\\d+(?=/" + name + "[/'])|(?<=/run/postgresql/)\\d+(?=-" + name + "\\.)|(?<=cluster_name = ')\\d+(?=/" + name + "')",
+                .replaceAll(
+                    "(?<=/etc/postgresql/)\\d+(?=/"
+                        + name
+                        + "[/'])|(?<=/run/postgresql/)\\d+(?=-"
+                        + name
+                        + "\\.)|(?<=cluster_name = ')\\d+(?=/"
+                        + name
+                        + "')",
                     Integer.toString(version)));
   }
 
   /** Where Debian looks for the settings of a cluster once it has this version. */
   public static Path debianPlace(DebianCluster cluster, int version) {
-    return cluster.configDirectory().resolve("../../" + version).resolve(cluster.name()).normalize();
+    return cluster
+        .configDirectory()
+        .resolve("../../" + version)
+        .resolve(cluster.name())
+        .normalize();
   }
 }

@@ -91,7 +91,10 @@ public final class Server {
 
   /** This node's server after a change of its version. */
   public Server foundAnew() {
-    return with(Interruptible.ask(() -> new LayoutFinder(settings, machine, context.commands()).find(context.stateDirectory())));
+    return with(
+        Interruptible.ask(() ->
+            new LayoutFinder(settings, machine, context.commands())
+                .find(context.stateDirectory())));
   }
 
   /** The engine whose boot guard watches this server, if it is known. */

@@ -1,25 +1,27 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import io.ec2cluster.internal.commands.backup.BackupOperations;
-import java.util.Comparator;
-import io.ec2cluster.internal.store.record.DataVersions;
-import io.ec2cluster.postgres.internal.server.EveryDatabase;
-import java.util.List;
-import io.ec2cluster.spi.Member;
 import io.ec2cluster.config.NoSettings;
-import java.util.Optional;
 import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.spi.Plan;
-import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.internal.commands.backup.BackupOperations;
+import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
-import java.util.Set;
+import io.ec2cluster.postgres.internal.server.EveryDatabase;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** What the primary does once it serves with another version. Each step is safe to repeat. */
 record Aftermath(UpgradingNode node) {
-  /** Takes a moment for each table, like the first stage of {@code vacuumdb --analyze-in-stages}. */
+  /**
+   * Takes a moment for each table, like the first stage of {@code vacuumdb --analyze-in-stages}.
+   */
   private static final String ROUGH = "SET default_statistics_target = 1; ANALYZE;\n";
 
   /** From this version on pg_upgrade keeps all statistics but the extended ones. */
@@ -29,10 +31,13 @@ record Aftermath(UpgradingNode node) {
       "SELECT name FROM pg_available_extensions WHERE installed_version <> default_version;\n";
 
   Plan plan() {
-    return Plan.builder().step(analysing("gather rough statistics", ROUGH)).step(Step.named("stop the old replicas")
+    return Plan.builder()
+        .step(node.unlocking())
+        .step(analysing("gather rough statistics", ROUGH))
+        .step(
+            Step.named("stop the old replicas")
                 .description("Take the replicas of the other version out of service")
                 .action(step -> askAll(Order.Task.RETIRE, step)))
-        
         .step(
             Step.named("copy to the replicas")
                 .description("Give each replica but the way back this version, and a fresh copy")
@@ -43,7 +48,10 @@ record Aftermath(UpgradingNode node) {
                 .description("Back this version up, unless the agent has done that")
                 .neededIf(() -> node.context().backups().isPresent())
                 .action(step ->
-                    node.run(BackupOperations.scheduled(node.engine(), node.record()).planner().plan(node.context(), new NoSettings()))))
+                    node.run(
+                        BackupOperations.scheduled(node.engine(), node.record())
+                            .planner()
+                            .plan(node.context(), new NoSettings()))))
         .step(Step.named("tidy up").description("Delete the old catalogs").action(this::end))
         .build();
   }
@@ -70,7 +78,8 @@ record Aftermath(UpgradingNode node) {
           Server server = node.server();
           boolean kept = script.equals(ROUGH) && server.layout().version() >= KEEPS_STATISTICS;
           if (new Workspace(server).exists() && !kept) {
-            server.sql(server.settings().cloneTimeout())
+            server
+                .sql(server.settings().cloneTimeout())
                 .administerIn(ServerConnection.DATABASE, EveryDatabase.script(server, script));
           }
         });
@@ -79,9 +88,14 @@ record Aftermath(UpgradingNode node) {
   private void end(StepContext step) throws InterruptedException {
     Server server = node.server();
     Set<String> outdated = new TreeSet<>();
-    server.sql(EveryDatabase.TIMEOUT).rows(EveryDatabase.script(server, OUTDATED_EXTENSIONS)).forEach(outdated::addAll);
+    server
+        .sql(EveryDatabase.TIMEOUT)
+        .rows(EveryDatabase.script(server, OUTDATED_EXTENSIONS))
+        .forEach(outdated::addAll);
     if (!outdated.isEmpty()) {
-      step.note("ALTER EXTENSION ... UPDATE, in each database, brings these up to date: " + String.join(", ", outdated));
+      step.note(
+          "ALTER EXTENSION ... UPDATE, in each database, brings these up to date: "
+              + String.join(", ", outdated));
     }
     Workspace work = new Workspace(server);
     work.deleteOld();
@@ -93,6 +107,8 @@ record Aftermath(UpgradingNode node) {
                 ". %s stays stopped with the data of version %d: '%s --finish' ends that, and --undo there goes back to it"
                     .formatted(kept.instanceId(), kept.version(), UpgradeOperation.COMMAND))
             .orElse("");
-    node.context().conclude(() -> Optional.of("the cluster runs PostgreSQL " + server.layout().version() + wayBack));
+    node.context()
+        .conclude(() ->
+            Optional.of("the cluster runs PostgreSQL " + server.layout().version() + wayBack));
   }
 }

@@ -1,9 +1,9 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
+import io.ec2cluster.internal.os.text.QueryString;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.ec2cluster.internal.os.text.QueryString;
 
 /**
  * What an upgrade asks of another member's agent.
@@ -30,7 +30,13 @@ record Order(Task task, int version, Optional<Path> binDirectory) {
 
   String text() {
     return QueryString.text(
-        Map.of("task", task.name(), "version", Integer.toString(version), "bin", binDirectory.map(Path::toString).orElse("")));
+        Map.of(
+            "task",
+            task.name(),
+            "version",
+            Integer.toString(version),
+            "bin",
+            binDirectory.map(Path::toString).orElse("")));
   }
 
   static Order parse(String text) {

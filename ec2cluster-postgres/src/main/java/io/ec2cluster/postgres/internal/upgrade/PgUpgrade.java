@@ -1,26 +1,25 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import java.util.Set;
-
-import java.util.stream.Collectors;
+import com.google.common.collect.Lists;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.host.ServerKill;
+import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.postgres.internal.format.ConfFile;
+import io.ec2cluster.postgres.internal.format.SessionOptions;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
-import io.ec2cluster.postgres.internal.format.ConfFile;
+import java.nio.file.Path;
 import java.time.Duration;
-import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.internal.os.threads.Interruptible;
 import java.util.LinkedHashMap;
 import java.util.List;
-import com.google.common.collect.Lists;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.ec2cluster.RefusedException;
-import io.ec2cluster.postgres.internal.server.Server;
-import io.ec2cluster.host.ServerKill;
-import io.ec2cluster.postgres.internal.format.SessionOptions;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.ec2cluster.postgres.internal.server.TemporaryFolder;
 
 /**
  * Calls of {@code pg_upgrade}, and of the {@code initdb} that it needs.
@@ -42,7 +41,8 @@ record PgUpgrade(Server old, Server next, Path folder) {
   private static final Duration TIMEOUT = Duration.ofDays(1);
 
   /** pg_upgrade names the culprits only in its files. */
-  private static final String REPORTS = """
+  private static final String REPORTS =
+      """
       find . -name '*.txt' -exec head -n 20 {} +
       find . -name '*.log' -exec grep -hE 'ERROR|FATAL' {} + | grep -v 'lock file' | tail -n 3
       """;
@@ -56,7 +56,11 @@ record PgUpgrade(Server old, Server next, Path folder) {
     List<String> format = old.sql().row(FORMAT).orElseThrow();
     List<String> arguments =
         Lists.newArrayList(
-            "-D", newData().toString(), "--no-sync", "--auth-local=peer", "--auth-host=reject",
+            "-D",
+            newData().toString(),
+            "--no-sync",
+            "--auth-local=peer",
+            "--auth-host=reject",
             "--encoding=" + format.get(0),
             "--lc-collate=" + format.get(1),
             "--lc-ctype=" + format.get(2),
@@ -88,14 +92,17 @@ record PgUpgrade(Server old, Server next, Path folder) {
     values.putAll(server.inUse().configured());
     values.putAll(more);
     values.keySet().removeAll(Set.of("data_directory", "external_pid_file"));
-    return values.entrySet().stream().map(one -> ConfFile.line(one.getKey(), one.getValue())).collect(Collectors.joining());
+    return values.entrySet().stream()
+        .map(one -> ConfFile.line(one.getKey(), one.getValue()))
+        .collect(Collectors.joining());
   }
 
   /** Checks the running server, and changes nothing in it. */
   void check() throws InterruptedException {
     // A second server must find room beside it.
     Settings small = settings(Map.of("shared_buffers", "16MB", "huge_pages", "off"));
-    Optional<String> failure = run(old.data().path(), small, "--check", "--old-port=" + old.layout().port());
+    Optional<String> failure =
+        run(old.data().path(), small, "--check", "--old-port=" + old.layout().port());
     if (failure.isPresent()) {
       throw new RefusedException("pg_upgrade --check objects: " + failure.get());
     }
@@ -103,14 +110,16 @@ record PgUpgrade(Server old, Server next, Path folder) {
 
   /** Links the files of stopped data into the new data. */
   void link(Path oldData, Settings settings) throws InterruptedException {
-    Optional<String> failure = run(oldData, settings, "--jobs=" + Runtime.getRuntime().availableProcessors());
+    Optional<String> failure =
+        run(oldData, settings, "--jobs=" + Runtime.getRuntime().availableProcessors());
     if (failure.isPresent()) {
       throw new EnvironmentException("pg_upgrade has failed: " + failure.get());
     }
   }
 
   /** Returns why it has failed. */
-  private Optional<String> run(Path oldData, Settings settings, String... more) throws InterruptedException {
+  private Optional<String> run(Path oldData, Settings settings, String... more)
+      throws InterruptedException {
     // pg_upgrade hands the options to a shell, and this folder's name needs no quotes.
     try (TemporaryFolder temporary = new TemporaryFolder(old)) {
       Path place = temporary.path();
@@ -139,7 +148,10 @@ record PgUpgrade(Server old, Server next, Path folder) {
                   next.programs()
                       .command("pg_upgrade", arguments)
                       // It dumps from the old server, and restores into the new one.
-                      .withEnvironment(SessionOptions.ofSuperuser(old.layout().version()).forDumps().environment())
+                      .withEnvironment(
+                          SessionOptions.ofSuperuser(old.layout().version())
+                              .forDumps()
+                              .environment())
                       .in(folder)
                       .within(TIMEOUT));
       return result.succeeded() ? Optional.empty() : Optional.of(explained(result));
@@ -147,7 +159,10 @@ record PgUpgrade(Server old, Server next, Path folder) {
   }
 
   private String explained(CommandResult failed) throws InterruptedException {
-    String reports = old.programs().run(old.programs().as(List.of("/bin/sh", "-c", REPORTS)).in(folder)).output();
+    String reports =
+        old.programs()
+            .run(old.programs().as(List.of("/bin/sh", "-c", REPORTS)).in(folder))
+            .output();
     return Stream.of(failed.output(), failed.errors(), reports)
         .flatMap(String::lines)
         .map(String::strip)
@@ -159,9 +174,18 @@ record PgUpgrade(Server old, Server next, Path folder) {
   static void kill(Server node, Path folder) throws InterruptedException {
     List<String> programs = List.of("pg_", "sh", "initdb", "psql", "vacuumdb", "postgres");
     for (Path directory : List.of(folder, folder.resolve("old"), folder.resolve("new"))) {
-      Command kill = Command.of(ServerKill.command(directory, directory.equals(folder) ? programs : List.of("postgres")));
-      if (!node.await(() -> Interruptible.ask(() -> node.programs().run(kill)).succeeded(), Duration.ofSeconds(30), Duration.ofMillis(50))) {
-        throw new EnvironmentException("processes of an earlier run still work in " + directory + ": end them, then run this again");
+      Command kill =
+          Command.of(
+              ServerKill.command(
+                  directory, directory.equals(folder) ? programs : List.of("postgres")));
+      if (!node.await(
+          () -> Interruptible.ask(() -> node.programs().run(kill)).succeeded(),
+          Duration.ofSeconds(30),
+          Duration.ofMillis(50))) {
+        throw new EnvironmentException(
+            "processes of an earlier run still work in "
+                + directory
+                + ": end them, then run this again");
       }
     }
   }

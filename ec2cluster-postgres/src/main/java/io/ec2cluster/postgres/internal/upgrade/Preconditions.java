@@ -1,29 +1,29 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import io.ec2cluster.spi.Command;
-import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.text.Sizes;
+import io.ec2cluster.postgres.PostgresSettings;
+import io.ec2cluster.postgres.internal.backup.PgBackRest;
+import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
+import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.format.ConfTree;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.server.EveryDatabase;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.Optional;
 import io.ec2cluster.postgres.internal.server.OtherVersion;
-import io.ec2cluster.host.OwnedFiles;
-import java.nio.file.Path;
-import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Platform;
-import io.ec2cluster.postgres.PostgresSettings;
-import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerSettingsDryRun;
-import java.util.Set;
-import io.ec2cluster.internal.os.text.Sizes;
-import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
+import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
-import java.util.stream.Stream;
-import io.ec2cluster.postgres.internal.data.Tablespaces;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The checks that every node makes while its server runs.
@@ -76,17 +76,22 @@ record Preconditions(Server old, Server next) {
 
   private void requireLayout() {
     PostgresSettings settings = old.settings();
-    if (!settings.manage() || !settings.start().isEmpty() || !settings.bootstrapCommand().isEmpty() || !settings.streaming() || old.layout().rpmUnit().isPresent()) {
+    if (!settings.manage()
+        || !settings.start().isEmpty()
+        || !settings.bootstrapCommand().isEmpty()
+        || !settings.streaming()
+        || old.layout().rpmUnit().isPresent()) {
       throw new RefusedException(
           "an rpm's unit, postgres.start, bootstrap-command, 'streaming: false' or 'manage: false' ties this node to its version: upgrade with 'ec2cluster migrate' instead");
     }
     new StagedDataDirectory(old).requireNoMountPoint();
     old.layout().debian().ifPresent(this::requireDebianPlace);
-    
+
     for (Path tablespace : new Tablespaces(old).local()) {
       if (tablespace.normalize().startsWith(old.data().path())) {
         throw new RefusedException(
-            "the tablespace %s is inside the data directory, which is replaced: move its tables elsewhere, and drop it".formatted(tablespace));
+            "the tablespace %s is inside the data directory, which is replaced: move its tables elsewhere, and drop it"
+                .formatted(tablespace));
       }
     }
   }
@@ -101,17 +106,20 @@ record Preconditions(Server old, Server next) {
     }
     Path packaged = old.machine().at("/usr/lib/postgresql/" + version + "/bin");
     if (!Files.isExecutable(packaged.resolve("pg_ctl"))) {
-      throw new RefusedException("Debian starts this cluster with the programs in %s: install postgresql-%d".formatted(packaged, version));
+      throw new RefusedException(
+          "Debian starts this cluster with the programs in %s: install postgresql-%d"
+              .formatted(packaged, version));
     }
     // Only postgresql.conf is corrected when the folder moves.
     String folder = cluster.configDirectory().toString();
     Stream<String> others =
         Stream.concat(
-            ConfTree.read(old.layout().postgresqlConf(), old.files().rights()).files().stream()
-                .filter(file -> !file.equals(old.layout().postgresqlConf())),
-            Stream.of(old.data().path().resolve("postgresql.auto.conf")))
-        .map(OwnedFiles::read);
-    if (old.settings().configDirectory().isPresent() || others.anyMatch(text -> text.contains(folder))) {
+                ConfTree.read(old.layout().postgresqlConf(), old.files().rights()).files().stream()
+                    .filter(file -> !file.equals(old.layout().postgresqlConf())),
+                Stream.of(old.data().path().resolve("postgresql.auto.conf")))
+            .map(OwnedFiles::read);
+    if (old.settings().configDirectory().isPresent()
+        || others.anyMatch(text -> text.contains(folder))) {
       throw new RefusedException(
           "%s becomes %s, and is named by the configuration, by ALTER SYSTEM or in an included file: use a path outside of it there"
               .formatted(folder, place));
@@ -119,11 +127,16 @@ record Preconditions(Server old, Server next) {
   }
 
   private List<String> inEveryDatabase(String query) throws InterruptedException {
-    return old.sql(EveryDatabase.TIMEOUT).rows(EveryDatabase.script(old, query)).stream().map(List::getFirst).toList();
+    return old.sql(EveryDatabase.TIMEOUT).rows(EveryDatabase.script(old, query)).stream()
+        .map(List::getFirst)
+        .toList();
   }
 
   private void requireRoom() throws InterruptedException {
-    long needed = LEAST_ROOM + COPIES_OF_CATALOGS * inEveryDatabase(CATALOGS).stream().mapToLong(Long::parseLong).sum();
+    long needed =
+        LEAST_ROOM
+            + COPIES_OF_CATALOGS
+                * inEveryDatabase(CATALOGS).stream().mapToLong(Long::parseLong).sum();
     long free = old.data().path().toFile().getUsableSpace();
     if (free < needed) {
       throw new RefusedException(
@@ -134,7 +147,12 @@ record Preconditions(Server old, Server next) {
 
   /** The indexes are taken over as they are. */
   private void requireSameOrder() throws InterruptedException {
-    Platform now = Platform.parse(old.sql().row(Platform.question(old.layout().version()) + ";").map(List::getFirst).orElse(""));
+    Platform now =
+        Platform.parse(
+            old.sql()
+                .row(Platform.question(old.layout().version()) + ";")
+                .map(List::getFirst)
+                .orElse(""));
     Optional<String> difference = now.on(next).differenceFrom(now);
     if (difference.isPresent()) {
       throw new RefusedException(
@@ -147,7 +165,9 @@ record Preconditions(Server old, Server next) {
   private void requireExtensions(PgUpgrade trial) throws InterruptedException {
     Command single =
         next.programs()
-            .command("postgres", List.of("--single", "-F", "-D", trial.newData().toString(), "template1"))
+            .command(
+                "postgres",
+                List.of("--single", "-F", "-D", trial.newData().toString(), "template1"))
             .withInput("SELECT name FROM pg_available_extensions\n");
     String available = next.programs().require(single, "listing the extensions").output();
     Set<String> missing = new TreeSet<>(inEveryDatabase(EXTENSIONS));
@@ -166,8 +186,16 @@ record Preconditions(Server old, Server next) {
       return;
     }
     List<String> create =
-        List.of(program.program().toString(), "--no-config", "--stanza=trial", "--no-online", "--log-level-file=off",
-            "--pg1-path=" + trial.newData(), "--repo1-path=" + trial.folder(), "--lock-path=" + trial.folder(), "stanza-create");
+        List.of(
+            program.program().toString(),
+            "--no-config",
+            "--stanza=trial",
+            "--no-online",
+            "--log-level-file=off",
+            "--pg1-path=" + trial.newData(),
+            "--repo1-path=" + trial.folder(),
+            "--lock-path=" + trial.folder(),
+            "stanza-create");
     CommandResult result = old.programs().run(old.programs().as(create).withoutInherited("PG"));
     if (!result.succeeded()) {
       throw new RefusedException(

@@ -1,35 +1,36 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import io.ec2cluster.internal.primary.steps.BaseCopyLock;
-import io.ec2cluster.postgres.internal.steps.BootGuardSteps;
-import io.ec2cluster.postgres.internal.format.ControlFile;
-import io.ec2cluster.internal.store.record.DataVersions;
-import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
-import io.ec2cluster.spi.EngineNode;
-import io.ec2cluster.internal.primary.steps.EnginePresence;
-import io.ec2cluster.internal.primary.election.Leader;
-import java.util.List;
-import io.ec2cluster.internal.store.Members;
-import io.ec2cluster.internal.plan.NestedStepContext;
-import io.ec2cluster.spi.OperationContext;
-import java.util.Optional;
-import io.ec2cluster.postgres.internal.server.OtherVersion;
-import io.ec2cluster.host.OwnedFiles;
-import java.nio.file.Path;
-import io.ec2cluster.spi.Plan;
-import io.ec2cluster.internal.store.PoolDeparture;
-import io.ec2cluster.internal.primary.pool.ReaderPool;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.plan.NestedStepContext;
 import io.ec2cluster.internal.primary.RolePhase;
-import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.internal.primary.election.Leader;
+import io.ec2cluster.internal.primary.pool.ReaderPool;
+import io.ec2cluster.internal.primary.steps.BaseCopyLock;
+import io.ec2cluster.internal.primary.steps.EnginePresence;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
-import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.internal.primary.steps.ServerStatus;
+import io.ec2cluster.internal.primary.steps.StoredRoleState;
+import io.ec2cluster.internal.store.Members;
+import io.ec2cluster.internal.store.PoolDeparture;
+import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
+import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.server.OtherVersion;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.steps.BootGuardSteps;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
-import io.ec2cluster.internal.primary.steps.StoredRoleState;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /** The plans of a member whose primary has another major version. They need the node's lock. */
 final class ReplicaUpgrade {
@@ -40,13 +41,19 @@ final class ReplicaUpgrade {
   private final Server server;
   private final EngineNode engine;
 
-  ReplicaUpgrade(UpgradingNode node, RoleRecord record) {
+  /** Whether an upgrade, or the return from one, lies between this node and the cluster. */
+  private final boolean differs;
+
+  ReplicaUpgrade(UpgradingNode node, RoleRecord record) throws InterruptedException {
     this.node = node;
     this.context = node.context();
     this.record = record;
     this.versions = new DataVersions(record);
     this.server = node.server();
     this.engine = node.engineNode();
+    this.differs =
+        versions.current().filter(version -> version != server.layout().version()).isPresent()
+            || hasFormerData();
   }
 
   /** What the agent does by itself; empty if the version is not what keeps this node out. */
@@ -54,30 +61,44 @@ final class ReplicaUpgrade {
     if (versions.isWayBack(node.self())) {
       return Optional.of(retire());
     }
-    return differs() || server.data().isEmpty() ? Optional.of(follow(Optional.empty())) : Optional.empty();
+    return differs || server.data().isEmpty()
+        ? Optional.of(follow(Optional.empty()))
+        : Optional.empty();
   }
 
-  private boolean differs() {
-    return versions.current().filter(version -> version != server.layout().version()).isPresent();
+  /** An upgrade that was undone and repeated has made two data of one version. */
+  private boolean hasFormerData() throws InterruptedException {
+    if (!Files.exists(server.data().path().resolve("global/pg_control"))) {
+      return false;
+    }
+    String own = server.data().control().systemIdentifier();
+    return versions.of(own).isPresent() && !record.dataIdentity().orElse(own).equals(own);
   }
 
   /** Keeps readers from data that no longer changes. */
   Plan retire() {
-    if (!differs() || !RolePhase.isPublishedBeside(record, node.self()) || !server.processes().any()) {
+    if (!differs
+        || !RolePhase.isPublishedBeside(record, node.self())
+        || !server.processes().any()) {
       return Plan.empty();
     }
     Plan.Builder plan = Plan.builder();
-    ReaderPool.find(context, engine).ifPresent(pool ->
-        plan.step(
-            Step.named("leave the replica pool")
-                .description("Let the primary serve the readers until a replica has the new data")
-                .action(step -> {
-                  if (pool.leave(pool.view(), false) == PoolDeparture.Kind.LAST) {
-                    pool.passReadersTo(Members.of(record.owner()), pool.view());
-                  }
-                })));
+    ReaderPool.find(context, engine)
+        .ifPresent(pool ->
+            plan.step(
+                Step.named("leave the replica pool")
+                    .description(
+                        "Let the primary serve the readers until a replica has the new data")
+                    .action(step -> {
+                      if (pool.leave(pool.view(), false) == PoolDeparture.Kind.LAST) {
+                        pool.passReadersTo(Members.of(record.owner()), pool.view());
+                      }
+                    })));
     // The agent has tried to follow the new primary, and a slot would keep WAL for this node.
-    plan.steps(engine.stop()).steps(engine.forget(node.self(), () -> RoleSteps.following(context.names(), Leader.of(record))));
+    plan.steps(engine.stop())
+        .steps(
+            engine.forget(
+                node.self(), () -> RoleSteps.following(context.names(), Leader.of(record))));
     new EnginePresence(context, engine).reportAtEndOf(plan);
     return plan.build();
   }
@@ -86,10 +107,12 @@ final class ReplicaUpgrade {
   Plan follow(Optional<Path> binDirectory) throws InterruptedException {
     if (versions.isWayBack(node.self())) {
       throw new RefusedException(
-          "this node is the way back, and keeps its data until '" + UpgradeOperation.COMMAND + " --finish'");
+          "this node is the way back, and keeps its data until '"
+              + UpgradeOperation.COMMAND
+              + " --finish'");
     }
     Plan.Builder plan = Plan.builder();
-    if (differs() || server.data().isEmpty()) {
+    if (differs || server.data().isEmpty()) {
       Server next = new OtherVersion(server).find(versions.current().orElseThrow(), binDirectory);
       requireReplaceable();
       plan.add(retire());
@@ -102,7 +125,7 @@ final class ReplicaUpgrade {
     return plan.step(
             Step.named("start the replica")
                 .description("Copy the primary's data, and start as 'init' does")
-                .doneIf(() -> !differs() && ServerStatus.runsAsReplica(engine))
+                .doneIf(() -> !differs && ServerStatus.runsAsReplica(engine))
                 .action(step -> node.init()))
         .build();
   }
@@ -111,14 +134,20 @@ final class ReplicaUpgrade {
   private void requireReplaceable() throws InterruptedException {
     Standing primary = engine.standingOf(Members.of(record.owner()));
     if (!RolePhase.isPublishedBeside(record, node.self()) || !primary.isPrimary()) {
-      throw new RefusedException("expected a published primary that answers, found: " + primary.description() + ". See 'ec2cluster status'");
+      throw new RefusedException(
+          "expected a published primary that answers, found: "
+              + primary.description()
+              + ". See 'ec2cluster status'");
     }
     if (server.data().isEmpty()) {
       return;
     }
     ControlFile control = server.data().control();
-    if (versions.of(control.systemIdentifier()).isEmpty() && !new DebianDefaultCluster(server).isUntouched(control)) {
-      throw new RefusedException(server.data().path() + " holds data that this cluster never had: move it away, then run this again");
+    if (versions.of(control.systemIdentifier()).isEmpty()
+        && !new DebianDefaultCluster(server).isUntouched(control)) {
+      throw new RefusedException(
+          server.data().path()
+              + " holds data that this cluster never had: move it away, then run this again");
     }
   }
 

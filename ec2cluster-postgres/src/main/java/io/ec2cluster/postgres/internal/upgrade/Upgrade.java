@@ -1,59 +1,59 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import io.ec2cluster.internal.primary.failover.AgentClient;
-import java.util.ArrayList;
-import io.ec2cluster.spi.Assignment;
-import io.ec2cluster.internal.primary.election.Candidate;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import io.ec2cluster.postgres.internal.format.ControlFile;
-import io.ec2cluster.internal.primary.steps.DataEpoch;
-import io.ec2cluster.internal.store.record.DataVersions;
-import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.RefusedException;
+import io.ec2cluster.UsageException;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.health.members.MemberFacts;
+import io.ec2cluster.internal.health.members.WorkRequests;
+import io.ec2cluster.internal.os.text.SafeText;
 import io.ec2cluster.internal.os.threads.Interruptible;
-import java.util.List;
+import io.ec2cluster.internal.plan.context.RunTrace;
+import io.ec2cluster.internal.plan.hook.PhaseHooks;
+import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.election.Candidate;
+import io.ec2cluster.internal.primary.failover.AgentClient;
+import io.ec2cluster.internal.primary.steps.DataEpoch;
 import io.ec2cluster.internal.primary.steps.LocalCandidate;
 import io.ec2cluster.internal.primary.steps.LocalEngine;
-import java.util.Map;
-import io.ec2cluster.spi.Member;
-import io.ec2cluster.internal.health.members.MemberFacts;
-import io.ec2cluster.postgres.internal.server.NotedPrograms;
-import io.ec2cluster.spi.OperationContext;
-import java.util.Optional;
-import io.ec2cluster.postgres.internal.server.OtherVersion;
-import io.ec2cluster.host.OwnedFiles;
-import io.ec2cluster.internal.plan.hook.PhaseHooks;
-import io.ec2cluster.spi.Plan;
-import io.ec2cluster.internal.primary.transfer.PlannedStop;
 import io.ec2cluster.internal.primary.steps.PoolMembers;
-import io.ec2cluster.internal.primary.transfer.PoolerPause;
-import io.ec2cluster.spi.Position;
-import java.util.function.Predicate;
-import io.ec2cluster.RefusedException;
-import io.ec2cluster.role.Role;
-import io.ec2cluster.internal.primary.RolePhase;
-import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
-import io.ec2cluster.internal.store.record.RoleView;
-import io.ec2cluster.internal.plan.context.RunTrace;
-import io.ec2cluster.internal.os.text.SafeText;
-import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.internal.primary.steps.ServerStatus;
-import java.util.Set;
-import io.ec2cluster.spi.Step;
-import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.internal.primary.steps.StopNote;
 import io.ec2cluster.internal.primary.steps.SynchronousCommitPolicy;
-import java.util.TreeSet;
+import io.ec2cluster.internal.primary.transfer.PlannedStop;
+import io.ec2cluster.internal.primary.transfer.PoolerPause;
+import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.postgres.UpgradeMajorOptions;
-import io.ec2cluster.UsageException;
-import io.ec2cluster.internal.health.members.WorkRequests;
+import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.server.NotedPrograms;
+import io.ec2cluster.postgres.internal.server.OtherVersion;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The plan on the primary: check → stop → release the role → {@code pg_upgrade} → record the new
- * data → {@code init} → {@link Aftermath}. A released role is not armed, so nobody takes over. Until
- * the record names the new data, a failure brings the old back, and no replica is touched. From
- * then on no node with the old data gets the role, except by the {@link WayBack}.
+ * data → {@code init} → {@link Aftermath}. A released role is not armed, so nobody takes over.
+ * Until the record names the new data, a failure brings the old back, and no replica is touched.
+ * From then on no node with the old data gets the role, except by the {@link WayBack}.
  */
 final class Upgrade {
   private static final String NONE = "none";
@@ -61,7 +61,8 @@ final class Upgrade {
   /** From this version on pg_upgrade keeps logical slots and the state of subscriptions. */
   private static final int KEEPS_LOGICAL = 17;
 
-  private static final String LOGICAL_SLOTS = "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical';";
+  private static final String LOGICAL_SLOTS =
+      "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical';";
 
   private final UpgradingNode node;
   private final OperationContext context;
@@ -97,7 +98,9 @@ final class Upgrade {
       return Plan.empty();
     }
     if (to < from) {
-      throw new UsageException("--to: found %d, expected a later major version than the cluster's %d".formatted(to, from));
+      throw new UsageException(
+          "--to: found %d, expected a later major version than the cluster's %d"
+              .formatted(to, from));
     }
     Server next = new OtherVersion(old).find(to, options.binDirectory());
     List<Member> replicas = node.others();
@@ -107,7 +110,8 @@ final class Upgrade {
     new Preconditions(old, next).require(context.progress());
     for (Member replica : replicas) {
       context.progress().progress("checking " + replica.instanceId());
-      node.ask(replica, new Order(Order.Task.CHECK, to, options.binDirectory()), context.progress());
+      node.ask(
+          replica, new Order(Order.Task.CHECK, to, options.binDirectory()), context.progress());
     }
     warnOfCommits(replicas.size(), kept.isPresent()).ifPresent(context.progress()::note);
     Plan.Builder plan = Plan.builder();
@@ -117,16 +121,23 @@ final class Upgrade {
   }
 
   private void requireCluster(List<Member> replicas) throws InterruptedException {
-    if (!RolePhase.SERVING.matches(record) || !ServerStatus.at(context, local.node()).runsAs(Role.PRIMARY)) {
-      throw new RefusedException("expected a published primary that runs here: see 'ec2cluster status', or run 'ec2cluster init'");
+    if (!RolePhase.SERVING.matches(record)
+        || !ServerStatus.at(context, local.node()).runsAs(Role.PRIMARY)) {
+      throw new RefusedException(
+          "expected a published primary that runs here: see 'ec2cluster status', or run 'ec2cluster init'");
     }
     if (new DataVersions(record).wayBack().isPresent()) {
-      throw new RefusedException("the last upgrade still has its way back: end it with '" + UpgradeOperation.COMMAND + " --finish'");
+      throw new RefusedException(
+          "the last upgrade still has its way back: end it with '"
+              + UpgradeOperation.COMMAND
+              + " --finish'");
     }
     if (!replicas.isEmpty() && !WorkRequests.areTaken(context.settings())) {
-      throw new UsageException("the replicas need agents that take requests: set 'failover: automatic' or 'cluster-config'");
+      throw new UsageException(
+          "the replicas need agents that take requests: set 'failover: automatic' or 'cluster-config'");
     }
-    Optional<String> archive = context.backups().flatMap(backups -> Interruptible.ask(backups::archiveProblem));
+    Optional<String> archive =
+        context.backups().flatMap(backups -> Interruptible.ask(backups::archiveProblem));
     if (archive.isPresent()) {
       throw new RefusedException(archive.get());
     }
@@ -143,39 +154,57 @@ final class Upgrade {
       return Optional.empty();
     }
     if (!given.isEmpty() && !ids.contains(given)) {
-      throw new UsageException("--way-back: found %s, expected none or one of the replicas %s".formatted(SafeText.of(given), ids));
+      throw new UsageException(
+          "--way-back: found %s, expected none or one of the replicas %s"
+              .formatted(SafeText.of(given), ids));
     }
     if (!possible || (!spare && given.isEmpty())) {
       throw new RefusedException(
-          "no replica can be spared as the way back: there are %d, and commits wait for %d. Add a node, or give '--way-back none' to rely on the backups%s"
-              .formatted(replicas.size(), wanted,
-                  possible ? ", or '--way-back " + ids.getLast() + "' to do without that replica until --finish" : ""));
+          "no replica can be spared as the way back: found %d, expected at least %d. Add a node, or give '--way-back none' to rely on the backups%s"
+              .formatted(
+                  replicas.size(),
+                  wanted + 1,
+                  possible
+                      ? ", or '--way-back "
+                          + ids.getLast()
+                          + "' to do without that replica until --finish"
+                      : ""));
     }
     Map<String, MemberFacts> facts = MemberFacts.read(context, ids);
     // One that stays behind on purpose would be slow to take over.
-    Predicate<Member> isHeld = one -> Optional.ofNullable(facts.get(one.instanceId())).flatMap(MemberFacts::hold).isPresent();
+    Predicate<Member> isHeld =
+        one ->
+            Optional.ofNullable(facts.get(one.instanceId())).flatMap(MemberFacts::hold).isPresent();
     return replicas.reversed().stream()
         .filter(one -> given.isEmpty() || one.instanceId().equals(given))
         .min(Comparator.comparing(isHeld::test));
   }
 
   private void requireNoLoss() throws InterruptedException {
-    Set<String> logical = old.sql().rows(LOGICAL_SLOTS).stream().map(List::getFirst).collect(Collectors.toSet());
+    Set<String> logical =
+        old.sql().rows(LOGICAL_SLOTS).stream().map(List::getFirst).collect(Collectors.toSet());
     Set<String> slots = new TreeSet<>(logical);
     local.node().maintenance().orElseThrow().slots().forEach(slot -> slots.add(slot.name()));
     List<String> lost = new ArrayList<>();
     if (old.layout().version() >= KEEPS_LOGICAL) {
       slots.removeAll(logical);
       if (!logical.isEmpty()) {
-        context.progress().note("the logical slots %s are kept if their readers have everything when the primary stops; otherwise the old version starts again".formatted(new TreeSet<>(logical)));
+        context
+            .progress()
+            .note(
+                "the logical slots %s are kept if their readers have everything when the primary stops; otherwise the old version starts again"
+                    .formatted(new TreeSet<>(logical)));
       }
     } else {
-      old.sql().rows("SELECT subname FROM pg_subscription;").forEach(row -> lost.add("the position of the subscription " + row.getFirst()));
+      old.sql()
+          .rows("SELECT subname FROM pg_subscription;")
+          .forEach(row -> lost.add("the position of the subscription " + row.getFirst()));
     }
     slots.forEach(name -> lost.add("the slot " + name));
     if (!lost.isEmpty() && !options.acceptDataLoss()) {
       throw new RefusedException(
-          "pg_upgrade does not keep %s. Drop what is not needed, or add --accept-data-loss and set the rest up anew".formatted(String.join(", ", lost)));
+          "pg_upgrade does not keep %s. Drop what is not needed, or add --accept-data-loss and set the rest up anew"
+              .formatted(String.join(", ", lost)));
     }
   }
 
@@ -183,11 +212,14 @@ final class Upgrade {
     if (replicas == 0 || new SynchronousCommitPolicy(context, local.node()).replicas() == 0) {
       return Optional.empty();
     }
-    String until = keepsOne && replicas == 1 ? "until --finish" : "until the first replica has its fresh copy";
+    String until =
+        keepsOne && replicas == 1 ? "until --finish" : "until the first replica has its fresh copy";
     return Optional.of(
         context.settings().synchronous().strict()
             ? "warning: with synchronous.strict, commits wait " + until
-            : "warning: the primary confirms commits alone, and nobody can take over, " + until + ". With synchronous.strict they would wait");
+            : "warning: the primary confirms commits alone, and nobody can take over, "
+                + until
+                + ". With synchronous.strict they would wait");
   }
 
   private void prepare(Plan.Builder plan, Server next, List<Member> replicas) {
@@ -197,7 +229,8 @@ final class Upgrade {
                 .action(step -> {
                   NotedPrograms.of(old).write(old.layout(), next.layout());
                   for (Member replica : replicas) {
-                    node.ask(replica, new Order(Order.Task.PREPARE, to, options.binDirectory()), step);
+                    node.ask(
+                        replica, new Order(Order.Task.PREPARE, to, options.binDirectory()), step);
                   }
                 }))
         .step(
@@ -220,11 +253,15 @@ final class Upgrade {
     EngineNode engine = local.node();
     Candidate self = new LocalCandidate(context).of(engine);
     Assignment assignment = PlannedStop.assignment(context, record);
-    PlannedStop stop = new PlannedStop(context, engine, new RoleSteps(local, UpgradeOperation.ID, self, Optional::empty));
+    PlannedStop stop =
+        new PlannedStop(
+            context, engine, new RoleSteps(local, UpgradeOperation.ID, self, Optional::empty));
     PoolerPause clients = new PoolerPause(local);
     Settling settling = new Settling(node);
     plan.steps(engine.prepareHandover())
-        .steps(new PhaseHooks(context, local.id(), UpgradeOperation.ID, () -> Optional.of(assignment)).beforeStop());
+        .steps(
+            new PhaseHooks(context, local.id(), UpgradeOperation.ID, () -> Optional.of(assignment))
+                .beforeStop());
     clients.addTo(plan, self, () -> PoolMembers.read(context, engine), true);
     plan.step(stop.noting().withUndo(step -> settle(settling, step)))
         .steps(RoleSteps.before(engine.stop(), RunTrace.of(context)::stopWrites))
@@ -246,12 +283,20 @@ final class Upgrade {
                 .action(step -> identity = work.upgrade(next, step)))
         .step(
             Step.named("record the new version")
-                .description("Let " + context.names().record() + " name the new data" + kept.map(one -> ", and " + one.instanceId() + " as the way back").orElse(""))
+                .description(
+                    "Let "
+                        + context.names().record()
+                        + " name the new data"
+                        + kept.map(one -> ", and " + one.instanceId() + " as the way back")
+                            .orElse(""))
                 .action(step -> commit(kept)))
-        .step(settling.forward().withAction(step -> {
-          settling.forward().action().run(step);
-          started = true;
-        }))
+        .step(
+            settling
+                .forward()
+                .withAction(step -> {
+                  settling.forward().action().run(step);
+                  started = true;
+                }))
         .steps(clients.ending(assignment::primary));
   }
 
@@ -262,7 +307,13 @@ final class Upgrade {
       step.await(
           kept.get().instanceId() + ", the way back, to have the whole log",
           old.settings().connectTimeout(),
-          () -> local.node().standingOf(kept.get()).position().filter(at -> at.reaches(end)).isPresent());
+          () ->
+              local
+                  .node()
+                  .standingOf(kept.get())
+                  .position()
+                  .filter(at -> at.reaches(end))
+                  .isPresent());
     }
     if (context.backups().isPresent()) {
       context.backups().get().flush(step);
@@ -271,8 +322,11 @@ final class Upgrade {
 
   private RoleView ownView() {
     RoleView view = node.view();
-    if (view.record().filter(now -> now.isOwnedBy(node.self()) && now.epoch() == record.epoch()).isEmpty()) {
-      throw new RefusedException("the primary has changed meanwhile: see 'ec2cluster status', and run this there");
+    if (view.record()
+        .filter(now -> now.isOwnedBy(node.self()) && now.epoch() == record.epoch())
+        .isEmpty()) {
+      throw new RefusedException(
+          "the primary has changed meanwhile: see 'ec2cluster status', and run this there");
     }
     return view;
   }
@@ -280,7 +334,8 @@ final class Upgrade {
   private void commit(Optional<Member> kept) throws InterruptedException {
     RoleView view = ownView();
     Map<String, String> fields =
-        new DataVersions(view.record().orElseThrow()).upgraded(old.layout().version(), identity, to, kept.map(Member::instanceId));
+        new DataVersions(view.record().orElseThrow())
+            .upgraded(old.layout().version(), identity, to, kept.map(Member::instanceId));
     inDoubt = true;
     var _ = node.changeVersion(view, identity, fields);
     inDoubt = false;
@@ -294,13 +349,14 @@ final class Upgrade {
       settling.forward().action().run(step);
       step.notDone("PostgreSQL " + to + " serves: run the same command again to do the rest");
     } else if (inDoubt) {
-      step.notDone("the role record may still get the new version, so no server runs: run the same command again, or with --undo");
+      step.notDone(
+          "the role record may still get the new version, so no server runs: run the same command again, or with --undo");
     } else {
       settling.back().action().run(step);
     }
   }
 
-  /** The two ways out of the break. Each needs the node's lock, releases it, and is safe to repeat. */
+  /** The two ways out of the break. Each needs the node's lock, and is safe to repeat. */
   record Settling(UpgradingNode node) {
     Step forward() {
       return Step.named("start the new version")
@@ -321,7 +377,8 @@ final class Upgrade {
           .action(step -> {
             new Workspace(node.server()).putBack();
             start();
-            step.note("this node runs PostgreSQL " + node.server().layout().version() + " as before");
+            step.note(
+                "this node runs PostgreSQL " + node.server().layout().version() + " as before");
           });
     }
 
@@ -329,7 +386,6 @@ final class Upgrade {
       new StopNote(node.context()).delete();
       node.init();
       RunTrace.of(node.context()).resumeWrites();
-      node.unlockNode();
     }
   }
 }

@@ -1,25 +1,27 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import io.ec2cluster.spi.Change;
-import io.ec2cluster.internal.store.record.DataVersions;
-import java.util.function.Function;
-import io.ec2cluster.internal.commands.maintenance.MajorVersions;
-import io.ec2cluster.internal.primary.steps.Membership;
-import io.ec2cluster.internal.plan.NodeLock;
-import io.ec2cluster.postgres.internal.server.NotedPrograms;
-import io.ec2cluster.spi.OperationContext;
-import java.util.Optional;
-import io.ec2cluster.postgres.internal.server.OtherVersion;
-import io.ec2cluster.spi.Plan;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.spi.RoleEngine;
-import io.ec2cluster.internal.store.record.RoleRecord;
-import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.internal.commands.maintenance.MajorVersions;
+import io.ec2cluster.internal.plan.NodeLock;
+import io.ec2cluster.internal.primary.steps.ServerClaim;
 import io.ec2cluster.internal.primary.steps.ServerStatus;
-import io.ec2cluster.spi.Step;
+import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.postgres.UpgradeMajorOptions;
+import io.ec2cluster.postgres.internal.server.NotedPrograms;
+import io.ec2cluster.postgres.internal.server.OtherVersion;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Change;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Step;
+import java.util.Optional;
+import java.util.function.Function;
 
-/** The command {@code upgrade-major}. It chooses its plan by the role record and this node's files. */
+/**
+ * The command {@code upgrade-major}. It chooses its plan by the role record and this node's files.
+ */
 public final class UpgradeOperation implements Change.Planner<UpgradeMajorOptions>, MajorVersions {
   static final String ID = "upgrade-major";
   static final String COMMAND = "ec2cluster postgres " + ID;
@@ -33,7 +35,8 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
   }
 
   /** It takes the node's lock only for the break, because the agent has to act during the rest. */
-  public static Change<UpgradeMajorOptions> of(RoleEngine engine, Function<OperationContext, Server> servers) {
+  public static Change<UpgradeMajorOptions> of(
+      RoleEngine engine, Function<OperationContext, Server> servers) {
     return new Change<>(
             ID,
             "Upgrade the cluster to a later major version, in place",
@@ -47,8 +50,9 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
   }
 
   @Override
-  public Plan plan(OperationContext context, UpgradeMajorOptions options) throws InterruptedException {
-    Membership.require(context, engine);
+  public Plan plan(OperationContext context, UpgradeMajorOptions options)
+      throws InterruptedException {
+    new ServerClaim(context, engine).requireNotForeign();
     UpgradingNode node = node(context);
     Plan.Builder plan = Plan.builder();
     NodeLock planning = node.lockCommand();
@@ -64,19 +68,22 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
     }
   }
 
-  private static Plan choose(UpgradingNode node, UpgradeMajorOptions options) throws InterruptedException {
+  private static Plan choose(UpgradingNode node, UpgradeMajorOptions options)
+      throws InterruptedException {
     RoleRecord record = node.record();
     Workspace work = new Workspace(node.server());
     if (options.finish()) {
       return new WayBack(node, record).finish();
     }
     if (work.isUncommitted(record)) {
-      Plan.Builder plan = Plan.builder().step(node.locking()).step(new Upgrade.Settling(node).back());
+      Plan.Builder plan =
+          Plan.builder().step(node.locking()).step(new Upgrade.Settling(node).back());
       if (!options.undo()) {
-        plan.step(
-            Step.named("upgrade anew")
-                .description("Check every node again, and upgrade")
-                .action(step -> node.run(choose(node, options))));
+        plan.step(node.unlocking())
+            .step(
+                Step.named("upgrade anew")
+                    .description("Check every node again, and upgrade")
+                    .action(step -> node.run(choose(node, options))));
       }
       return plan.build();
     }
@@ -87,7 +94,8 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
     Optional<Integer> current = new DataVersions(record).current();
     if (!record.isOwnedBy(node.self())) {
       if (!current.equals(Optional.of(to))) {
-        throw new RefusedException("an upgrade begins on the primary: run this on " + record.owner());
+        throw new RefusedException(
+            "an upgrade begins on the primary: run this on " + record.owner());
       }
       return Plan.builder()
           .step(node.locking())
@@ -114,13 +122,16 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
         Server next = new OtherVersion(server).find(order.version(), order.binDirectory());
         if (order.task() == Order.Task.CHECK) {
           if (!ServerStatus.runsAsReplica(node.engineNode())) {
-            throw new RefusedException("expected a running replica: run 'ec2cluster init' there, or 'ec2cluster leave'");
+            throw new RefusedException(
+                "expected a running replica: run 'ec2cluster init' there, or 'ec2cluster leave'");
           }
           new Preconditions(server, next).require(context.progress());
           yield Plan.empty();
         }
         yield Plan.builder()
-            .step(Step.named("note the programs").action(step -> NotedPrograms.of(server).write(server.layout(), next.layout())))
+            .step(
+                Step.named("note the programs")
+                    .action(step -> NotedPrograms.of(server).write(server.layout(), next.layout())))
             .build();
       }
       case RETIRE -> new ReplicaUpgrade(node, node.record()).retire();
@@ -130,7 +141,8 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
   }
 
   @Override
-  public Optional<Plan> catchUp(OperationContext context, RoleRecord record) throws InterruptedException {
+  public Optional<Plan> catchUp(OperationContext context, RoleRecord record)
+      throws InterruptedException {
     return new DataVersions(record).current().isEmpty()
         ? Optional.empty()
         : new ReplicaUpgrade(node(context), record).catchUp();

@@ -1,44 +1,41 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import io.ec2cluster.internal.primary.failover.AgentClient;
-import io.ec2cluster.spi.InstanceState;
-import org.jspecify.annotations.Nullable;
-
-import io.ec2cluster.internal.plan.NestedStepContext;
-
-import io.ec2cluster.internal.primary.election.Candidate;
-import java.time.Duration;
-import io.ec2cluster.spi.EngineNode;
+import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.role.InitOptions;
-import java.util.List;
-import io.ec2cluster.internal.primary.steps.LocalCandidate;
-import java.util.Map;
-import io.ec2cluster.spi.Member;
-import io.ec2cluster.internal.primary.steps.Membership;
-import io.ec2cluster.role.NodeData;
-import io.ec2cluster.internal.plan.NodeLock;
-import io.ec2cluster.spi.OperationContext;
-import java.util.Optional;
-import io.ec2cluster.role.OwnerLife;
-import io.ec2cluster.spi.Plan;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
-import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.internal.commands.role.RoleOperations;
-import io.ec2cluster.internal.store.record.RoleRecord;
-import io.ec2cluster.internal.primary.steps.RoleSteps;
-import io.ec2cluster.internal.store.record.RoleView;
-import io.ec2cluster.postgres.internal.server.Server;
-import java.util.Set;
-import io.ec2cluster.spi.Step;
-import io.ec2cluster.spi.StepContext;
-import java.util.function.Supplier;
-import com.google.common.base.Suppliers;
-import io.ec2cluster.internal.os.threads.TimeLimit;
-import java.util.TreeMap;
 import io.ec2cluster.internal.health.members.WorkRequest;
 import io.ec2cluster.internal.health.members.WorkRequests;
+import io.ec2cluster.internal.os.threads.TimeLimit;
+import io.ec2cluster.internal.plan.NestedStepContext;
+import io.ec2cluster.internal.plan.NodeLock;
+import io.ec2cluster.internal.primary.election.Candidate;
+import io.ec2cluster.internal.primary.failover.AgentClient;
+import io.ec2cluster.internal.primary.steps.LocalCandidate;
+import io.ec2cluster.internal.primary.steps.Membership;
+import io.ec2cluster.internal.primary.steps.RoleSteps;
+import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.internal.store.record.RoleView;
+import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.role.InitOptions;
+import io.ec2cluster.role.NodeData;
+import io.ec2cluster.role.OwnerLife;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.InstanceState;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Step;
+import io.ec2cluster.spi.StepContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** This node during one run: its locks, and its way to the other members. */
 final class UpgradingNode {
@@ -95,13 +92,20 @@ final class UpgradingNode {
    */
   List<Member> others() {
     Map<String, Member> found =
-        Membership.all(context, view(), Membership.pool(context), unknown -> {
-          throw new EnvironmentException(unknown);
-        });
+        Membership.all(
+            context,
+            view(),
+            Membership.pool(context),
+            unknown -> {
+              throw new EnvironmentException(unknown);
+            });
     found.remove(self());
     if (!found.isEmpty()) {
-      Map<String, InstanceState> states = context.cloud().instances(context.cluster(), found.keySet());
-      found.values().stream().filter(member -> !isOff(member, states.get(member.instanceId()))).forEach(member -> seen.put(member.instanceId(), member));
+      Map<String, InstanceState> states =
+          context.cloud().instances(context.cluster(), found.keySet());
+      found.values().stream()
+          .filter(member -> !isOff(member, states.get(member.instanceId())))
+          .forEach(member -> seen.put(member.instanceId(), member));
     }
     return List.copyOf(seen.values());
   }
@@ -110,7 +114,8 @@ final class UpgradingNode {
   private boolean isOff(Member member, @Nullable InstanceState state) {
     return state != null
         && state.life() != OwnerLife.NOT_PROVEN
-        && AgentClient.of(context, engine.id(), member).checkReachability().verdict() == AgentClient.Status.ABSENT;
+        && AgentClient.of(context, engine.id(), member).checkReachability().verdict()
+            == AgentClient.Status.ABSENT;
   }
 
   /** Has a member's agent carry an order out, after the copy that it may have begun by itself. */
@@ -130,14 +135,25 @@ final class UpgradingNode {
         };
     WorkRequest answer;
     do {
-      answer = requests.get().ask(engine.id(), WorkRequest.Kind.UPGRADE, member, 0, Optional.of(order.text()), quiet);
+      answer =
+          requests
+              .get()
+              .ask(
+                  engine.id(),
+                  WorkRequest.Kind.UPGRADE,
+                  member,
+                  0,
+                  Optional.of(order.text()),
+                  quiet);
     } while (answer.message().startsWith("another operation on") && !limit.isOver());
     WorkRequests.require(answer);
   }
 
   /** Writes this node's data of another version into the role record, and returns the record. */
-  RoleRecord changeVersion(RoleView view, String identity, Map<String, String> fields) throws InterruptedException {
-    Candidate self = new LocalCandidate(context).of(engineNode(), () -> NodeData.empty("not asked"));
+  RoleRecord changeVersion(RoleView view, String identity, Map<String, String> fields)
+      throws InterruptedException {
+    Candidate self =
+        new LocalCandidate(context).of(engineNode(), () -> NodeData.empty("not asked"));
     return RoleSteps.transfer(context, self).changeVersion(view, identity, fields);
   }
 
@@ -165,17 +181,28 @@ final class UpgradingNode {
   }
 
   private NodeLock lock(String name) {
-    return NodeLock.acquire(context.stateDirectory(), name, self(), UpgradeOperation.ID, context.time());
+    return NodeLock.acquire(
+        context.stateDirectory(), name, self(), UpgradeOperation.ID, context.time());
   }
 
   Step locking() {
     return Step.named("lock the node")
         .description("Wait for other operations on this node")
         .action(step ->
-            nodeLock = Optional.of(NodeLock.await(() -> lock(context.cluster()), LOCK_TIMEOUT, step.time(), step::progress)));
+            nodeLock =
+                Optional.of(
+                    NodeLock.await(
+                        () -> lock(context.cluster()), LOCK_TIMEOUT, step.time(), step::progress)));
   }
 
-  void unlockNode() {
+  /** The agent ends a pause of the clients once the lock is free, so this comes after that. */
+  Step unlocking() {
+    return Step.named("unlock the node")
+        .description("Let the agent act again")
+        .action(step -> unlockNode());
+  }
+
+  private void unlockNode() {
     nodeLock.ifPresent(NodeLock::close);
     nodeLock = Optional.empty();
   }

@@ -1,29 +1,29 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import io.ec2cluster.postgres.internal.server.DataDirectory;
-import io.ec2cluster.internal.primary.steps.DataEpoch;
-import io.ec2cluster.internal.store.record.DataVersions;
-import io.ec2cluster.spi.EngineNode;
-import io.ec2cluster.internal.primary.steps.EnginePresence;
-import io.ec2cluster.internal.primary.election.Leader;
-import io.ec2cluster.internal.primary.steps.LocalCandidate;
-import io.ec2cluster.internal.primary.steps.LocalEngine;
-import io.ec2cluster.spi.Member;
-import io.ec2cluster.internal.store.Members;
-import io.ec2cluster.spi.OperationContext;
-import java.util.Optional;
-import io.ec2cluster.role.OwnerLife;
-import io.ec2cluster.spi.Plan;
-import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.role.Role;
 import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.primary.RolePhase;
-import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.internal.primary.election.Leader;
+import io.ec2cluster.internal.primary.steps.DataEpoch;
+import io.ec2cluster.internal.primary.steps.EnginePresence;
+import io.ec2cluster.internal.primary.steps.LocalCandidate;
+import io.ec2cluster.internal.primary.steps.LocalEngine;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
+import io.ec2cluster.internal.store.Members;
+import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
+import io.ec2cluster.postgres.internal.server.DataDirectory;
+import io.ec2cluster.role.OwnerLife;
+import io.ec2cluster.role.PromoteOptions;
+import io.ec2cluster.role.Role;
+import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.util.Optional;
 
 /** The replica that keeps the data from before an upgrade: {@code --undo} and {@code --finish}. */
 record WayBack(UpgradingNode node, RoleRecord record) {
@@ -35,13 +35,15 @@ record WayBack(UpgradingNode node, RoleRecord record) {
       return Plan.empty();
     }
     if (!RolePhase.SERVING.matches(record)) {
-      throw new RefusedException("the way back stays while no primary serves: see 'ec2cluster status'");
+      throw new RefusedException(
+          "the way back stays while no primary serves: see 'ec2cluster status'");
     }
     String id = kept.get().instanceId();
     return Plan.builder()
         .step(
             Step.named("end the way back")
-                .description("Give up the data of version %d on %s".formatted(kept.get().version(), id))
+                .description(
+                    "Give up the data of version %d on %s".formatted(kept.get().version(), id))
                 .action(step -> RoleSteps.roleStore(node.context()).endWayBack(unchanged())))
         .step(
             Step.named("copy to the replica")
@@ -56,19 +58,23 @@ record WayBack(UpgradingNode node, RoleRecord record) {
       node.run(new ReplicaUpgrade(node, node.record()).follow(Optional.empty()));
       return;
     }
-    Optional<Member> member = node.others().stream().filter(one -> one.instanceId().equals(id)).findFirst();
+    Optional<Member> member =
+        node.others().stream().filter(one -> one.instanceId().equals(id)).findFirst();
     if (member.isPresent()) {
       node.ask(member.get(), new Order(Order.Task.FOLLOW), step);
     } else {
-      step.notDone("%s was not found. If it returns, run '%s --to %d' there"
-          .formatted(id, UpgradeOperation.COMMAND, new DataVersions(record).current().orElseThrow()));
+      step.notDone(
+          "%s was not found. If it returns, run '%s --to %d' there"
+              .formatted(
+                  id, UpgradeOperation.COMMAND, new DataVersions(record).current().orElseThrow()));
     }
   }
 
   private RoleView unchanged() {
     RoleView view = node.view();
     if (!view.record().map(RoleRecord::epoch).equals(Optional.of(record.epoch()))) {
-      throw new RefusedException("the primary has changed meanwhile: see 'ec2cluster status', and run this again");
+      throw new RefusedException(
+          "the primary has changed meanwhile: see 'ec2cluster status', and run this again");
     }
     return view;
   }
@@ -85,8 +91,11 @@ record WayBack(UpgradingNode node, RoleRecord record) {
       plan.step(node.locking());
     } else {
       throw new RefusedException(
-          versions.wayBack().map(kept -> "the way back is " + kept.instanceId() + ": run this there")
-              .orElse("no upgrade is under way here, and the cluster has no way back. With backups, 'ec2cluster restore' brings a time before an upgrade back"));
+          versions
+              .wayBack()
+              .map(kept -> "the way back is " + kept.instanceId() + ": run this there")
+              .orElse(
+                  "no upgrade is under way here, and the cluster has no way back. With backups, 'ec2cluster restore' brings a time before an upgrade back"));
     }
     return plan.step(
             Step.named("promote the old version")
@@ -102,14 +111,18 @@ record WayBack(UpgradingNode node, RoleRecord record) {
         && !RolePhase.isPublished(record)
         && new DataVersions(record).current().isPresent()
         && !new Workspace(node.server()).exists()
-        && (node.server().data().preparedRole() == Role.REPLICA || RolePhase.PROMOTING.matches(record));
+        && (node.server().data().preparedRole() == Role.REPLICA
+            || RolePhase.PROMOTING.matches(record));
   }
 
-  private void leaveNewVersion(Plan.Builder plan, DataVersions versions, boolean acceptsLoss) throws InterruptedException {
+  private void leaveNewVersion(Plan.Builder plan, DataVersions versions, boolean acceptsLoss)
+      throws InterruptedException {
     DataVersions.WayBack kept = versions.wayBack().orElseThrow();
     DataDirectory data = node.server().data();
     if (data.isEmpty() || !data.control().systemIdentifier().equals(kept.identity())) {
-      throw new RefusedException(data.path() + " no longer holds the data from before the upgrade: see 'ec2cluster restore'");
+      throw new RefusedException(
+          data.path()
+              + " no longer holds the data from before the upgrade: see 'ec2cluster restore'");
     }
     if (!acceptsLoss) {
       throw new RefusedException(
@@ -120,23 +133,32 @@ record WayBack(UpgradingNode node, RoleRecord record) {
             Step.named("stop the new version")
                 .description("Have " + record.owner() + " stop its server and release the role")
                 .doneIf(() -> isStopped(record))
-                .action(step -> node.ask(Members.of(record.owner()), new Order(Order.Task.RESIGN), step)))
+                .action(step ->
+                    node.ask(Members.of(record.owner()), new Order(Order.Task.RESIGN), step)))
         .step(
             Step.named("record the old version")
-                .description("Let " + node.context().names().record() + " name the data of version " + kept.version())
+                .description(
+                    "Let "
+                        + node.context().names().record()
+                        + " name the data of version "
+                        + kept.version())
                 .action(step -> {
                   RoleView view = unchanged();
                   RoleRecord now = view.record().orElseThrow();
                   if (!isStopped(now) || !new DataVersions(now).isWayBack(node.self())) {
-                    throw new RefusedException("the role record has changed meanwhile: run this again");
+                    throw new RefusedException(
+                        "the role record has changed meanwhile: run this again");
                   }
-                  var _ = node.changeVersion(view, kept.identity(), new DataVersions(now).withoutWayBack());
+                  var _ =
+                      node.changeVersion(
+                          view, kept.identity(), new DataVersions(now).withoutWayBack());
                 }));
   }
 
   private boolean isStopped(RoleRecord now) {
     return RolePhase.RELEASED.matches(now)
-        || (now.previous().isEmpty() && node.context().cloud().liveness().lifeOf(now) == OwnerLife.DEAD);
+        || (now.previous().isEmpty()
+            && node.context().cloud().liveness().lifeOf(now) == OwnerLife.DEAD);
   }
 
   private void promote() throws InterruptedException {
@@ -144,13 +166,23 @@ record WayBack(UpgradingNode node, RoleRecord record) {
     RoleRecord now = node.record();
     new DataEpoch(context).write(now.restoreEpoch());
     LocalEngine local = LocalEngine.of(context, node.engine());
-if (node.server().data().preparedRole() == Role.REPLICA) {
-      node.run(Plan.builder().steps(new RoleSteps(local, UpgradeOperation.ID, new LocalCandidate(context).of(local.node()), Optional::empty).start(Role.REPLICA, () -> RoleSteps.following(context.names(), Leader.of(now)))).build());
+    if (node.server().data().preparedRole() == Role.REPLICA) {
+      node.run(
+          Plan.builder()
+              .steps(
+                  new RoleSteps(
+                          local,
+                          UpgradeOperation.ID,
+                          new LocalCandidate(context).of(local.node()),
+                          Optional::empty)
+                      .start(
+                          Role.REPLICA, () -> RoleSteps.following(context.names(), Leader.of(now))))
+              .build());
     }
     // The other members have later data, which is what is given up.
-    PromoteOptions forced = new PromoteOptions(Optional.empty(), Optional.empty(), true, true, Optional.empty());
+    PromoteOptions forced =
+        new PromoteOptions(Optional.empty(), Optional.empty(), true, true, Optional.empty());
     node.run(RoleOperations.promote(node.engine(), context, forced));
-    node.unlockNode();
   }
 
   /** The primary's part of {@code --undo}. */
@@ -162,9 +194,11 @@ if (node.server().data().preparedRole() == Role.REPLICA) {
     Plan.Builder plan = Plan.builder().steps(engine.stop());
     new EnginePresence(node.context(), engine).reportAtEndOf(plan);
     return plan.step(
-            Step.named("release the role").action(step -> {
-              var _ = RoleSteps.roleStore(node.context()).release(unchanged(), node.self(), false);
-            }))
+            Step.named("release the role")
+                .action(step -> {
+                  var _ =
+                      RoleSteps.roleStore(node.context()).release(unchanged(), node.self(), false);
+                }))
         .build();
   }
 }

@@ -1,22 +1,22 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
+import com.google.common.primitives.Ints;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.file.FileAccess;
+import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.postgres.internal.backup.LogVolume;
+import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
-import io.ec2cluster.internal.store.record.DataVersions;
-import io.ec2cluster.internal.os.file.FileAccess;
-import java.nio.file.Files;
-import com.google.common.primitives.Ints;
-import java.util.List;
-import io.ec2cluster.postgres.internal.backup.LogVolume;
-import java.util.Map;
-import java.util.Optional;
 import io.ec2cluster.postgres.internal.server.OtherVersion;
-import io.ec2cluster.host.OwnedFiles;
-import java.nio.file.Path;
-import io.ec2cluster.postgres.internal.format.PostgresLayout;
-import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.StepContext;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The folder beside the primary's data in which it is upgraded. The data is moved there, so that
@@ -39,9 +39,8 @@ record Workspace(Server server) {
       rm -f new/postgresql.conf new/pg_hba.conf new/pg_ident.conf new/postgresql.auto.conf
       for file in old/*; do
         case ${file#old/} in
-          pg_hba.conf | pg_ident.conf) ;;
-          pg_* | postmaster.* | backup_* | tablespace_map* | recovery.* | current_logfiles | ec2cluster.conf) continue ;;
-          log) cp -al "$file" new/; continue ;;
+          pg_upgrade_* | postmaster.* | backup_* | tablespace_map* | recovery.* | current_logfiles | ec2cluster.conf) continue ;;
+          log | pg_log) cp -al "$file" new/; continue ;;
         esac
         [ -e "new/${file#old/}" ] || cp -a "$file" new/
       done
@@ -73,7 +72,8 @@ record Workspace(Server server) {
   }
 
   private static int versionOf(Path data) {
-    return Optional.ofNullable(Ints.tryParse(OwnedFiles.read(data.resolve("PG_VERSION")).strip())).orElse(0);
+    return Optional.ofNullable(Ints.tryParse(OwnedFiles.read(data.resolve("PG_VERSION")).strip()))
+        .orElse(0);
   }
 
   /** Upgrades the stopped server's data, and returns the identity of the result. */
@@ -82,9 +82,15 @@ record Workspace(Server server) {
     PgUpgrade.Settings settings = program.settings(Map.of());
     OwnedFiles.rename(server.data().path(), oldData());
     program.link(oldData(), settings);
-    server.programs().require(
-        server.programs().as(List.of("/bin/sh", "-c", CARRY)).in(folder()).within(server.startTimeout()),
-        "carrying the settings over");
+    server
+        .programs()
+        .require(
+            server
+                .programs()
+                .as(List.of("/bin/sh", "-c", CARRY))
+                .in(folder())
+                .within(server.startTimeout()),
+            "carrying the settings over");
     server.files().write(newData().resolve(DataDirectory.ORIGIN), "");
     LogVolume.keep(at(server, oldData()), newData(), step);
     return next.data().control(newData()).systemIdentifier();
@@ -100,7 +106,10 @@ record Workspace(Server server) {
     }
   }
 
-  /** Puts the old data back. No server has run on the shared files yet (documentation, "pg_upgrade"). */
+  /**
+   * Puts the old data back. No server has run on the shared files yet (documentation,
+   * "pg_upgrade").
+   */
   void putBack() throws InterruptedException {
     PgUpgrade.kill(server, folder());
     if (server.data().isUpgrading()) {
@@ -125,13 +134,27 @@ record Workspace(Server server) {
   /** Both versions have their folders in the same tablespaces, to which the old data has links. */
   private void deleteTablespaces(int version) throws InterruptedException {
     for (Path link : FileAccess.listIfPresent(oldData().resolve("pg_tblspc"), "*")) {
-      List<String> delete = List.of("/bin/sh", "-c", "rm -rf \"$0\"/PG_" + version + "_*", link.toString());
-      server.programs().require(server.programs().as(delete).within(server.startTimeout()), "deleting files in " + link);
+      List<String> delete =
+          List.of("/bin/sh", "-c", "rm -rf \"$0\"/PG_" + version + "_*", link.toString());
+      server
+          .programs()
+          .require(
+              server.programs().as(delete).within(server.startTimeout()),
+              "deleting files in " + link);
     }
   }
 
   private static Server at(Server node, Path data) {
     PostgresLayout now = node.layout();
-    return node.with(new PostgresLayout(now.version(), now.binDirectory(), data, data, Optional.empty(), now.user(), now.port(), now.logFile()));
+    return node.with(
+        new PostgresLayout(
+            now.version(),
+            now.binDirectory(),
+            data,
+            data,
+            Optional.empty(),
+            now.user(),
+            now.port(),
+            now.logFile()));
   }
 }
