@@ -40,7 +40,7 @@ final class PackageSlices implements SliceAssignment {
       return SliceIdentifier.of(
           packageName,
           type.matches(
-                  "(Postgres|Redis)Settings.*|HbaAndUserNameValidator|SlotsPruneOptions|Migrate.*Options")
+                  "(Postgres|Redis)Settings.*|HbaAndUserNameValidator|(SlotsPrune|Migrate.*|UpgradeMajor)Options")
               ? "settings"
               : "entrance");
     }

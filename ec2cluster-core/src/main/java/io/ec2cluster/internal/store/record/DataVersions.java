@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public record DataVersions(RoleRecord record) {
   private static final String VERSIONS = "versions";
   private static final String WAY_BACK = "way-back";
-  private static final Pattern ENTRY = Pattern.compile("([^:,]+):(\\d{1,3})");
+  private static final Pattern ENTRY = Pattern.compile("(?:^|,)([^:,]{1,200}+):(\\d{1,3})");
 
   /** As many as fit into one string of the record. */
   private static final int REMEMBERED = 8;
