@@ -53,6 +53,7 @@ final class ReplicaUpgrade {
     this.engine = node.engineNode();
     this.differs =
         versions.current().filter(version -> version != server.layout().version()).isPresent()
+            || server.data().isUpgrading()
             || hasFormerData();
   }
 
@@ -139,7 +140,7 @@ final class ReplicaUpgrade {
               + primary.description()
               + ". See 'ec2cluster status'");
     }
-    if (server.data().isEmpty()) {
+    if (server.data().isEmpty() || server.data().isUpgrading()) {
       return;
     }
     ControlFile control = server.data().control();
@@ -158,6 +159,9 @@ final class ReplicaUpgrade {
     }
     NestedStepContext.run(engine.stop(), step);
     Workspace work = new Workspace(server);
+    if (server.data().isUpgrading()) {
+      work.putBack();
+    }
     work.deleteOld();
     OwnedFiles.deleteTree(work.folder());
     StagedDataDirectory data = new StagedDataDirectory(server);
