@@ -9,6 +9,7 @@ import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.backup.BackupSchedule;
 import io.ec2cluster.internal.backup.Inventory;
 import io.ec2cluster.internal.backup.TrialRestore;
+import io.ec2cluster.internal.commands.maintenance.MajorVersions;
 import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.os.text.SafeText;
 import io.ec2cluster.internal.plan.NodeLock;
@@ -134,6 +135,12 @@ public final class BackupOperations {
           StoredRoleState memory = new StoredRoleState(context);
           if (!hasOutdatedData(context, record)) {
             return Plan.empty();
+          }
+          Optional<MajorVersions> versions = MajorVersions.of(engine);
+          Optional<Plan> ofVersion =
+              versions.isPresent() ? versions.get().catchUp(context, record) : Optional.empty();
+          if (ofVersion.isPresent()) {
+            return ofVersion.get();
           }
           // With this note the agent goes on if the server does not start at once.
           return Plan.builder()

@@ -11,6 +11,8 @@ import io.ec2cluster.internal.primary.admission.PrimaryAdmission.Moment;
 import io.ec2cluster.internal.primary.admission.StartChecks;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.steps.ServerClaim;
+import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.LeaseCheckReport;
 import io.ec2cluster.role.LeaseReport;
 import io.ec2cluster.role.NodeData;
@@ -43,8 +45,20 @@ public final class LeaseQueries {
 
   /** Needs neither an engine nor metadata. */
   public static Answer show(OperationContext context) {
-    LeaseReport report = RoleStoreAndDnsStatus.lease(context, RoleSteps.roleStore(context).view());
-    return new Answer(report, StatusText.of(report), HOLDS);
+    RoleView view = RoleSteps.roleStore(context).view();
+    LeaseReport report = RoleStoreAndDnsStatus.lease(context, view);
+    String versions = view.record().map(DataVersions::new).map(LeaseQueries::text).orElse("");
+    return new Answer(report, StatusText.of(report) + versions, HOLDS);
+  }
+
+  /** A stack's set-up reads the version here. */
+  private static String text(DataVersions versions) {
+    return versions.current().map("version       %d\n"::formatted).orElse("")
+        + versions
+            .wayBack()
+            .map(kept ->
+                "way back      %s, with version %d\n".formatted(kept.instanceId(), kept.version()))
+            .orElse("");
   }
 
   /** Whether this node holds the role, or may start its engine. */

@@ -18,6 +18,7 @@ import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.primary.steps.Membership;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.store.Members;
+import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.OwnerLife;
@@ -160,6 +161,13 @@ public final class RollingRestart {
     Map<String, Member> others =
         new TreeMap<>(Membership.all(context, view, pool, context.progress()::note));
     others.remove(primary.instanceId());
+    view.record()
+        .flatMap(record -> new DataVersions(record).wayBack())
+        .map(kept -> others.remove(kept.instanceId()))
+        .ifPresent(kept ->
+            context
+                .progress()
+                .note(kept.instanceId() + " is left out: it is the way back of an upgrade"));
     Map<String, InstanceState> instances =
         others.isEmpty() ? Map.of() : context.cloud().instances(context.cluster(), others.keySet());
     for (Member other : others.values()) {

@@ -365,7 +365,7 @@ public final class RoleOperations {
     return new PromotePlan(local, candidate, transfer(context, candidate), options);
   }
 
-  static Plan promote(RoleEngine engine, OperationContext context, PromoteOptions options) {
+  public static Plan promote(RoleEngine engine, OperationContext context, PromoteOptions options) {
     LocalEngine local = LocalEngine.of(context, engine);
     if (Site.isStandby(local.node())) {
       throw new RefusedException(Site.NOT_PROMOTED);

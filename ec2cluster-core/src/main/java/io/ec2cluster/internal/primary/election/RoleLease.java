@@ -6,6 +6,7 @@ import io.ec2cluster.dns.ChangeConflictException;
 import io.ec2cluster.internal.store.ClusterStore;
 import io.ec2cluster.internal.store.PrimaryNameRecords;
 import io.ec2cluster.internal.store.RoleWriter;
+import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleRecordBuilder;
 import io.ec2cluster.internal.store.record.RoleState;
@@ -154,6 +155,18 @@ public final class RoleLease {
         }
       }
     }
+  }
+
+  /** Ends the way back of an upgrade. As with {@link #forget}, failover stays armed. */
+  public void endWayBack(RoleView view) {
+    RoleRecord record = existing(view);
+    RoleRecord next =
+        record
+            .change()
+            .others(new DataVersions(record).withoutWayBack())
+            .token(record.token())
+            .build();
+    writer.replaceOnce("end of the way back", view, next);
   }
 
   private void forgetOnce(String instanceId) {
