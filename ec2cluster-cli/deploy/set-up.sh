@@ -4,7 +4,7 @@
 #   every engine       GROUP AWS_DEFAULT_REGION engine stack url_suffix ssm_agent table authority zone zone_id
 #   Postgres, Redis    cluster bucket password_parameter application_secret admin_secret certificate_names
 #                      member_label extra_packages failover restore_from restore_to
-#   Postgres           postgres_version pooler
+#   Postgres           postgres_version pooler standby_of standby_region standby_stream standby_delay
 #   Redis              replicas_expected
 #   etcd               etcd_source etcd_version etcd_architecture etcd_checksum regions snapshots record_name
 #                      client_certificates plain_across_regions cluster_config
@@ -211,6 +211,9 @@ configure_postgres() {
   adopt-package-cluster: true
   sslmode: require
 END
+  if [ -n "${standby_of:-}" ]; then
+    echo "  standby: {from: '$standby_of', region: ${standby_region:-$AWS_DEFAULT_REGION}, stream: [$standby_stream], delay: $standby_delay}" >>"$etc/config.yaml"
+  fi
   # The security group says from where.
   cat >>"$etc/initial.yaml" <<'END'
   databases: {app: {owner: app, extensions: [pg_stat_statements]}}

@@ -76,8 +76,8 @@ Parameters:
   PostgresVersion:
     Type: Number
     Default: 17
-    AllowedValues: [15, 17]
-    Description: 15 makes Debian 12 the default image. An image that lacks this version gets its own. Changing it upgrades no data.
+    AllowedValues: [15, 16, 17, 18]
+    Description: The version to begin with; upgrade-major changes it later. 15 makes Debian 12 the default image. An image that lacks 15 or 17 gets its own.
   Pooler:
     Type: String
     Default: "no"

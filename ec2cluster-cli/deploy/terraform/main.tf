@@ -62,7 +62,7 @@ locals {
     member_label       = "node"
     password_parameter = aws_ssm_parameter.members.name
     pooler             = var.pooler ? "yes" : "no"
-    postgres_version   = local.debian == 12 ? 15 : 17
+    postgres_version   = coalesce(var.postgres_version, local.debian == 12 ? 15 : 17)
     program_checksum   = var.program.sha256
     program_url        = var.program.url
     replicas_expected  = var.instance_count - 1

@@ -178,13 +178,13 @@ variable "image_id" {
 }
 
 variable "postgres_version" {
-  description = "15 on Debian 12, or 17 on Debian 13. By default what the cluster began with; 17 for a new one. An image_id that lacks it gets its own. Changing it upgrades no data."
+  description = "15 on Debian 12, or 16 to 18 on Debian 13; by default 17 for a new cluster. An image_id that lacks 15 or 17 gets its own. Keep it as it is: upgrade-major changes the version later."
   type        = number
   default     = null
 
   validation {
-    condition     = contains([15, 17], coalesce(var.postgres_version, 17))
-    error_message = "Expected 15 or 17."
+    condition     = contains([15, 16, 17, 18], coalesce(var.postgres_version, 17))
+    error_message = "Expected 15, 16, 17 or 18."
   }
 }
 

@@ -379,7 +379,7 @@ run "wrong_combinations_are_refused" {
     engine           = "redis"
     pooler           = true
     load_balancer    = true
-    postgres_version = 16
+    postgres_version = 13
     restore_to       = "2026-01-31T12:00:00Z"
   }
 

@@ -149,7 +149,8 @@ final class ManualExamples {
               of("ec2cluster etcd run", "Run this node's member, as a service does."))
           .putAll(
               "postgres",
-              of("ec2cluster postgres status", "Show the cluster, whatever engine is configured."))
+              of("ec2cluster postgres status", "Show the cluster, whatever engine is configured."),
+ of("ec2cluster postgres upgrade-major --to 18 --dry-run", "Check every node for a major upgrade."))
           .putAll(
               "rds",
               of("ec2cluster rds status", "Show every cluster with its replicas."),

@@ -64,6 +64,12 @@ public interface Node {
   Report leave(LeaveOptions options);
 
   /**
+   * Stops this node's server in order. The node keeps its role and its data, no replica takes over,
+   * and {@link #init} starts it again.
+   */
+  Report stop();
+
+  /**
    * Every member, the role record, the DNS names, and what does not match.
    *
    * @throws io.ec2cluster.Ec2ClusterException if the zone cannot be read

@@ -30,6 +30,7 @@ import io.ec2cluster.postgres.internal.standby.StandbyNode;
 import io.ec2cluster.postgres.internal.standby.StandbyOperations;
 import io.ec2cluster.postgres.internal.steps.PasswordRefresh;
 import io.ec2cluster.postgres.internal.steps.StandbySource;
+import io.ec2cluster.postgres.internal.upgrade.UpgradeOperation;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.ChangeEffects;
@@ -94,6 +95,7 @@ public final class PostgresEngine implements RoleEngine {
         List.of(
             RoleDemo.operation(new PostgresDemo(machine)),
             PasswordRotations.operation((context, none) -> PasswordRefresh.plan(server(context))),
+            UpgradeOperation.of(this, this::server),
             CertificateOperations.authority(),
             CertificateOperations.renew(context -> new ClusterCertificate(server(context)).find()),
             new Change<>(

@@ -118,7 +118,7 @@ final class PostgresNode implements EngineNode, Site {
             context,
             settings,
             machine,
-            new LayoutFinder(settings, machine, context.commands()).find(),
+            new LayoutFinder(settings, machine, context.commands()).find(context.stateDirectory()),
             Optional.of(new PostgresEngine(machine))));
   }
 
@@ -500,6 +500,7 @@ final class PostgresNode implements EngineNode, Site {
   @Override
   public boolean hasCrashed() {
     return server.get().processes().all().isEmpty()
+        && !server.get().data().isUpgrading()
         && Interruptible.ask(() -> !server.get().data().control().stoppedInOrder());
   }
 

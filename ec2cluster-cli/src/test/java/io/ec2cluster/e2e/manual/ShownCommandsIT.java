@@ -125,6 +125,10 @@ class ShownCommandsIT {
         .forEach(block -> shown.takeBlock("docs/applications/extending.md", block));
     // EtcdTemplateIT runs the block of this line as a whole.
     shown.take(ETCD, "ec2cluster etcd restore --snapshot /mnt/main/member/snap/db");
+    // MajorUpgradeIT and MajorUpgradeFaultsIT run these with versions of their own.
+    Document.read("operate/major-upgrade.md")
+        .commands()
+        .forEach(block -> shown.takeBlock("docs/operate/major-upgrade.md", block));
     // EtcdManualIT runs this one.
     shown.take(ETCD, "ec2cluster etcd certificates issue app --to app-tls");
     // ReplacedInstancesIT runs this one on a host outside the cluster.
@@ -181,10 +185,9 @@ class ShownCommandsIT {
     shown.take(README, "ec2cluster-cli/bin/ec2cluster demo --failover");
     // A folder of its own, so that a developer's demo is left alone.
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-    Terminal reader = terminal.with(Map.of("EC2CLUSTER_JAVA_OPTS", "-Djava.io.tmpdir=" + folder));
+    Terminal reader = terminal.with(Map.of("TMPDIR", folder.toString()));
     String source =
-        first("(?m)^\\. /tmp/.*/env", Document.read("../README.md").text())
-            .replace("/tmp", folder.toString());
+        first("(?m)^\\. .*/env", Document.read("../README.md").text());
     Map<String, String> onDemo = Map.of("ec2cluster", source + "; ec2cluster");
 
     ToolResult kept = reader.type(README, "ec2cluster demo --keep");

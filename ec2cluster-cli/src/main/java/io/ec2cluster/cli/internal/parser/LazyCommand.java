@@ -33,7 +33,7 @@ public record LazyCommand(String name, String summary, Supplier<CommandSpec> who
           .put("backup", "Take, list or verify backups")
           .put("certificates", "Print the cluster's authority, or renew a certificate")
           .put("coordination", "Create the DynamoDB table")
-          .put("migrate", "Upgrade Postgres, or move in from another server")
+          .put("migrate", "Move in from another Postgres server")
           .put("standby", "Follow another Postgres cluster, or take its place")
           .put("passwords", "Follow changed passwords")
           .put("slots", "Drop unused replication slots")

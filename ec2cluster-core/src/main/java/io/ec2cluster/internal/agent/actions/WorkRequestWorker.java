@@ -206,6 +206,7 @@ public final class WorkRequestWorker {
       case RESTART -> "restart the server";
       case RESTART_PENDING -> "restart the server if a setting needs that";
       case HANDOVER -> "hand over to a replica";
+      case UPGRADE -> "do its part of a major upgrade";
       case CONFIGURE -> "apply a new version of the cluster's configuration";
     };
   }

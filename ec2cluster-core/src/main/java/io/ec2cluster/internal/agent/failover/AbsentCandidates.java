@@ -92,9 +92,12 @@ final class AbsentCandidates {
    * on across a promotion, but an engine may begin at zero when it starts.
    */
   boolean isWithinLag() {
-    long own = samples.term().flatMap(PrimaryTerm::position).map(Position::offset).orElse(0L);
+    Optional<Position> position = samples.term().flatMap(PrimaryTerm::position);
+    long own = position.map(Position::offset).orElse(0L);
     long theirs = minimumPosition.map(Position::offset).filter(offset -> offset <= own).orElse(0L);
-    return own - theirs <= settings.failoverLag().bytes();
+    // A single counted change can have any size.
+    boolean inBytes = position.map(Position::inBytes).orElse(true);
+    return own - theirs <= (inBytes ? settings.failoverLag().bytes() : 0);
   }
 
   /**

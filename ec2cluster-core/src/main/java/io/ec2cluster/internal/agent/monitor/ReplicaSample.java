@@ -34,14 +34,25 @@ public record ReplicaSample(
         follower ->
             follower.synchronous() || follower.missingBytes().orElse(Long.MAX_VALUE) <= mostLag;
     Predicate<Follower> was =
-        follower -> primary.isPresent() && caughtUp.contains(follower.instanceId());
+        follower ->
+            primary.filter(Position::inBytes).isPresent()
+                && caughtUp.contains(follower.instanceId());
     List<Follower> candidates =
         followers.stream().filter(Follower::connected).filter(within.or(was)).toList();
     long lag = candidates.stream().mapToLong(ReplicaSample::lag).max().orElse(mostLag);
     return new ReplicaSample(
         ids(candidates, within),
         ids(candidates, within.negate()),
-        primary.map(at -> less(at, Math.min(lag, mostLag))));
+        primary.map(at -> at.inBytes() ? less(at, Math.min(lag, mostLag)) : counted(at, lag)));
+  }
+
+  /** Bytes say nothing about a count of changes, so this is where they last had everything. */
+  private Position counted(Position primary, long lag) {
+    return lag == 0
+        ? primary
+        : minimumPosition
+            .filter(last -> last.timeline() == primary.timeline() && primary.reaches(last))
+            .orElse(Position.counted(primary.timeline(), 0, ""));
   }
 
   private static Set<String> ids(List<Follower> followers, Predicate<Follower> chosen) {
@@ -57,7 +68,7 @@ public record ReplicaSample(
         caughtUp,
         slipping,
         primary
-            .map(at -> less(at, mostLag))
+            .map(at -> at.inBytes() ? less(at, mostLag) : at)
             .map(least -> Comparators.max(least, minimumPosition.orElse(least)))
             .or(() -> minimumPosition));
   }

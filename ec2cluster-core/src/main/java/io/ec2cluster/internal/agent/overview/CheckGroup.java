@@ -24,7 +24,7 @@ record CheckGroup(String topic, Severity level, String result) {
       ImmutableListMultimap.<String, String>builder()
           .putAll("Servers and writes", "primary", "server", "writes", "transaction", "collation")
           .putAll("Connections", "connections", "login", "pooler")
-          .putAll("Replication", "replica", "replication", "slot", "platform")
+          .putAll("Replication", "replica", "replication", "slot", "platform", "standby")
           .putAll("Failover and DNS", "failover", "dns", "role")
           .putAll("Disks", "disk")
           .putAll(BACKUPS, "backup", "archive", "restore")

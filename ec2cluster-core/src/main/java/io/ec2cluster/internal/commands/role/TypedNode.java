@@ -60,6 +60,11 @@ public record TypedNode(Changes changes, BiFunction<String, Record, Record> asks
   }
 
   @Override
+  public Report stop() {
+    return changes.run("stop", new NoSettings(), planOnly);
+  }
+
+  @Override
   public StatusReport status() {
     return (StatusReport) asks.apply("status", StatusOptions.once());
   }

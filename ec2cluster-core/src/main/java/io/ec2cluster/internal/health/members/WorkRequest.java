@@ -51,7 +51,9 @@ public record WorkRequest(
     RESTART_PENDING,
     HANDOVER,
     /** Reload with the version that the store of the cluster's configuration is rolling out. */
-    CONFIGURE
+    CONFIGURE,
+    /** A part of a major upgrade. The request has its order in the place of a successor. */
+    UPGRADE
   }
 
   /** Whether it changes nothing. */

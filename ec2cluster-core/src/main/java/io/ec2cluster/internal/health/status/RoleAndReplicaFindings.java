@@ -8,6 +8,7 @@ import io.ec2cluster.doctor.HealthFinding;
 import io.ec2cluster.internal.os.text.Sizes;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.steps.LocalCandidate;
+import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.internal.store.record.Owner;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
@@ -171,7 +172,15 @@ final class RoleAndReplicaFindings {
   /** Problems that are not contradictions. */
   private List<HealthFinding> problems() {
     List<HealthFinding> found = new ArrayList<>();
-    if (probe.running() != Probe.Running.YES && !isHandingOver()) {
+    Optional<String> kept =
+        view.record()
+            .flatMap(record -> new DataVersions(record).wayBack())
+            .map(DataVersions.WayBack::instanceId);
+    kept.map(id -> HealthCheck.REPLICA_KEPT.saying(id + " stays stopped as the way back of an upgrade"))
+        .ifPresent(found::add);
+    if (probe.running() != Probe.Running.YES
+        && !isHandingOver()
+        && !kept.equals(Optional.of(self))) {
       found.add(
           HealthCheck.SERVER_DOWN.saying(
               "the server on this node does not answer (%s): %srun 'ec2cluster %s' on this node"
@@ -181,7 +190,7 @@ final class RoleAndReplicaFindings {
                       isFormerPrimary() ? "rejoin" : "init")));
     }
     for (MemberStatus member : members.keySet()) {
-      if (!member.instance().equals(self)) {
+      if (!member.instance().equals(self) && !kept.equals(Optional.of(member.instance()))) {
         silence(member).map(HealthCheck.SERVER_DOWN::saying).ifPresent(found::add);
       }
       refusal(member).map(HealthCheck.LOGIN_REFUSED::saying).ifPresent(found::add);

@@ -24,6 +24,20 @@ class ReplicaSampleTest {
   }
 
   @Test
+  void bytesAreNotSubtractedFromACountOfTransactions() {
+    Optional<Position> before = Optional.of(Position.counted(0, 1000, ""));
+    Optional<Position> later = Optional.of(Position.counted(0, 1001, ""));
+    ReplicaSample known = ReplicaSample.NONE.next(before, List.of(follower("i-2", false, 0)), 100);
+
+    ReplicaSample near = known.next(later, List.of(follower("i-2", false, 90)), 100);
+    ReplicaSample far = known.next(later, List.of(follower("i-2", false, 5000)), 100);
+
+    assertThat(near).isEqualTo(new ReplicaSample(Set.of("i-2"), Set.of(), before));
+    assertThat(far.slipping()).as("no minimum position would exclude it").isEmpty();
+    assertThat(known.behind(later, 100).minimumPosition()).isEqualTo(later);
+  }
+
+  @Test
   void aSynchronousReplicaStaysCaughtUpHoweverFarItsReplayIsBehind() {
     ReplicaSample replicas = of(follower("i-2", true, 900));
 

@@ -1,5 +1,6 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
+import io.ec2cluster.internal.primary.admission.Site;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.commands.maintenance.MajorVersions;
 import io.ec2cluster.internal.plan.NodeLock;
@@ -54,6 +55,10 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
       throws InterruptedException {
     new ServerClaim(context, engine).requireNotForeign();
     UpgradingNode node = node(context);
+    if (Site.isStandby(node.engineNode())) {
+      throw new RefusedException(
+          "this is a standby cluster, which has its source's version: upgrade the source, and create a new standby");
+    }
     Plan.Builder plan = Plan.builder();
     NodeLock planning = node.lockCommand();
     try (planning) {
