@@ -1,6 +1,6 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import io.ec2cluster.internal.primary.admission.Site;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.commands.maintenance.MajorVersions;
 import io.ec2cluster.internal.plan.NodeLock;
