@@ -68,5 +68,5 @@ jobs:
         with:
           name: reports-${{ inputs.part || 'commit' }}
           path: |
-            ec2cluster-*/target/*-reports/*.txt
+            ec2cluster-*/**/target/*-reports/*.txt
             ec2cluster-cli/target/hosts/*/*.log

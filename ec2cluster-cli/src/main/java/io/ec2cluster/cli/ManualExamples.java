@@ -150,7 +150,9 @@ final class ManualExamples {
           .putAll(
               "postgres",
               of("ec2cluster postgres status", "Show the cluster, whatever engine is configured."),
- of("ec2cluster postgres upgrade-major --to 18 --dry-run", "Check every node for a major upgrade."))
+              of(
+                  "ec2cluster postgres upgrade-major --to 18 --dry-run",
+                  "Check every node for a major upgrade."))
           .putAll(
               "rds",
               of("ec2cluster rds status", "Show every cluster with its replicas."),

@@ -74,7 +74,7 @@ public final class DocumentedProgram {
     Set<String> own =
         engine.operations().stream()
             .map(Operation::id)
-            .filter(id -> !id.matches("demo|(migrate|certificates) .*"))
+            .filter(id -> !id.matches("demo|(migrate|standby|certificates) .*"))
             .map(id -> CommandTree.PROGRAM + " " + engine.id() + " " + id)
             .collect(Collectors.toSet());
     return Optional.ofNullable(tree.whole().subcommands().get(engine.id())).stream()

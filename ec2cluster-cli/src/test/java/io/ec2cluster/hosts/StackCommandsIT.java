@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** {@code ec2cluster stack} on a laptop, with nodes that boot from the user data. */
 @OnHosts
+@Tag("full")
 @Timeout(1800)
 class StackCommandsIT {
   /** Notes each row that is confirmed, until the file {@code stop} exists. */

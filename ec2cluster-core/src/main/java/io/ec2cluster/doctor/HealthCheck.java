@@ -62,7 +62,9 @@ public enum HealthCheck {
   /** A replica is not in the replica pool, or the pool is empty. */
   REPLICA_UNUSED(Severity.WARNING, "add a replica, or run 'ec2cluster pool join' on one"),
   /** A replica stays stopped as the way back of a major upgrade. */
-  REPLICA_KEPT(Severity.WARNING, "when the new version has proven itself, run 'ec2cluster postgres upgrade-major --finish'"),
+  REPLICA_KEPT(
+      Severity.WARNING,
+      "when the new version has proven itself, run 'ec2cluster postgres upgrade-major --finish'"),
   /** An RDS replica has used over 90 % of its CPU for minutes. */
   REPLICA_OVERLOADED(Severity.PROBLEM, "add replicas or enlarge them, and see that 'rds run' runs"),
   /** Another RDS replica is needed, and its creation has failed. */

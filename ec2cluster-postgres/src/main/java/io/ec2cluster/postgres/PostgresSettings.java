@@ -441,7 +441,7 @@ public record PostgresSettings(
       region.ifPresent(name ->
           require(
               "region",
-              name.matches("[a-z]+(-[a-z]+)+-[0-9]+"),
+              name.matches("[a-z]+(-[a-z]+){1,4}-[0-9]+"),
               "found " + SafeText.of(name) + ", expected a region such as eu-west-1"));
       for (String host : stream) {
         require(

@@ -186,8 +186,7 @@ class ShownCommandsIT {
     // A folder of its own, so that a developer's demo is left alone.
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     Terminal reader = terminal.with(Map.of("TMPDIR", folder.toString()));
-    String source =
-        first("(?m)^\\. .*/env", Document.read("../README.md").text());
+    String source = first("(?m)^\\. .*/env", Document.read("../README.md").text());
     Map<String, String> onDemo = Map.of("ec2cluster", source + "; ec2cluster");
 
     ToolResult kept = reader.type(README, "ec2cluster demo --keep");

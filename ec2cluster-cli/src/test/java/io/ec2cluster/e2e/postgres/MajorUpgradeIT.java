@@ -62,7 +62,9 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
     assertThat(nodes.startWithText(second, "lease", "show").await().output())
         .contains("\nversion       " + NEW + "\n");
     assertThat(nodes.isRunning(third)).isFalse();
-    assertThat(nodes.status(first).output()).contains("replica-kept", "i-13 stays stopped as the way back", "--finish").doesNotContain("server-down");
+    assertThat(nodes.status(first).output())
+        .contains("replica-kept", "i-13 stays stopped as the way back", "--finish")
+        .doesNotContain("server-down");
     assertThat(nodes.sql(first, "SELECT slot_name FROM pg_replication_slots")).isEqualTo("i_12");
     awaitCandidates(first, 1);
     assertThat(nodes.sql(first, "SHOW synchronous_standby_names")).isEqualTo("ANY 1 (\"i-12\")");

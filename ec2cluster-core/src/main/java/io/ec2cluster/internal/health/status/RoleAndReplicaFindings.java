@@ -176,7 +176,8 @@ final class RoleAndReplicaFindings {
         view.record()
             .flatMap(record -> new DataVersions(record).wayBack())
             .map(DataVersions.WayBack::instanceId);
-    kept.map(id -> HealthCheck.REPLICA_KEPT.found(id + " stays stopped as the way back of an upgrade"))
+    kept.map(id ->
+            HealthCheck.REPLICA_KEPT.found(id + " stays stopped as the way back of an upgrade"))
         .ifPresent(found::add);
     if (probe.running() != Probe.Running.YES
         && !isHandingOver()

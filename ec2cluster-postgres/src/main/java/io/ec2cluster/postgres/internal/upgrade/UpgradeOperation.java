@@ -1,9 +1,9 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.commands.maintenance.MajorVersions;
 import io.ec2cluster.internal.plan.NodeLock;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.steps.ServerClaim;
 import io.ec2cluster.internal.primary.steps.ServerStatus;
 import io.ec2cluster.internal.store.record.DataVersions;
