@@ -120,9 +120,14 @@ hold_back() {
 upgraded_version() {
   # The node takes no copy of the cluster's configuration yet.
   sed '/^cluster-config/d' "$etc/config.yaml" >"$etc/asking.yaml"
-  record=$(ec2cluster --config "$etc/asking.yaml" lease show) || echo 'whether the cluster was upgraded is not known, see above' >&2
+  answer=0
+  version=$(ec2cluster --config "$etc/asking.yaml" node major-version) || answer=$?
   rm "$etc/asking.yaml"
-  echo "$record" | sed -n 's/^version  *\([0-9]*\)$/\1/p'
+  case $answer in
+    0) echo "$version" ;;
+    10) ;;
+    *) echo 'whether the cluster was upgraded is not known, see above' >&2 ;;
+  esac
 }
 
 # install_postgres VERSION [EXACTLY]: takes from the PostgreSQL project what the distribution lacks.

@@ -130,11 +130,11 @@ class SetUpIT {
     "17, '', postgresql-17",
     "15, '', postgresql",
     "18, '', postgresql-common repository postgresql-18",
-    "15, version       17, postgresql-17",
-    "17, version       18, postgresql-common repository postgresql-18"
+    "15, 17, postgresql-17",
+    "17, 18, postgresql-common repository postgresql-18"
   })
   void aNodeGetsTheVersionOfItsCluster(
-      String parameter, String record, String installed, @TempDir Path folder) throws Exception {
+      String parameter, String upgraded, String installed, @TempDir Path folder) throws Exception {
     StandInPrograms machine =
         machine(
             folder,
@@ -142,7 +142,9 @@ class SetUpIT {
                 + ": >installed; extra_packages= pgdg=pgdg postgres_version=%s; set_up_postgres"
                     .formatted(parameter));
     machine.add("aws", "");
-    machine.add("ec2cluster", "echo 'data id       15'; echo '" + record + "'");
+    machine.add(
+        "ec2cluster",
+        upgraded.isEmpty() ? "echo 15 is not the answer; exit 10" : "echo " + upgraded);
     machine.add("apt-cache", "[ $2 != postgresql-17 ] || echo offered");
     machine.add("apt-get", "echo $5 >>installed");
     machine.add("pgdg", "echo repository >>installed");

@@ -131,6 +131,7 @@ class PostgresInspectionsTest {
             .build();
     FakeOperationContext context =
         FakeOperationContext.builder()
+            .stateDirectory(root.resolve("state"))
             .commands(new ScriptedCommands(Map.of("postgres", FIFTEEN, "pgbouncer", pgbouncer)))
             .build();
     BuiltInPooler.require(PostgresNode.server(context, settings, machine));
@@ -145,6 +146,7 @@ class PostgresInspectionsTest {
       throws InterruptedException {
     FakeOperationContext context =
         FakeOperationContext.builder()
+            .stateDirectory(root.resolve("state"))
             .section(
                 change.apply(new PostgresSettingsBuilder().user(TestCluster.serverUser())).build())
             .commands(new ScriptedCommands(Map.of("postgres", FIFTEEN)))

@@ -61,6 +61,8 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
         .isEqualTo("2");
     assertThat(nodes.startWithText(second, "lease", "show").await().output())
         .contains("\nversion       " + NEW + "\n");
+    assertThat(nodes.startWithText(second, "node", "major-version").await().output())
+        .isEqualTo(NEW + "\n");
     assertThat(nodes.isRunning(third)).isFalse();
     assertThat(nodes.status(first).output())
         .contains("replica-kept", "i-13 stays stopped as the way back", "--finish")

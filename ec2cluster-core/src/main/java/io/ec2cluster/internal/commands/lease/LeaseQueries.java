@@ -51,7 +51,6 @@ public final class LeaseQueries {
     return new Answer(report, StatusText.of(report) + versions, HOLDS);
   }
 
-  /** A stack's set-up reads the version here. */
   private static String text(DataVersions versions) {
     return versions.current().map("version       %d\n"::formatted).orElse("")
         + versions

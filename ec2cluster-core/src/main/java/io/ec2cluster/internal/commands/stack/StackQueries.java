@@ -4,6 +4,7 @@ import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.health.status.FailoverReadiness;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
+import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Operation;
@@ -54,7 +55,20 @@ public final class StackQueries {
             "node restore-size",
             "For a stack's scripts: print how many GiB a volume needs for a restore",
             NoSettings.class,
-            (context, options) -> FirstRestore.size(context, engine).answer()));
+            (context, options) -> FirstRestore.size(context, engine).answer()),
+        new Query<>(
+            "node major-version",
+            "For a stack's scripts: print the major version that an upgrade has given the cluster, or exit 10 if there was none",
+            NoSettings.class,
+            (context, options) -> majorVersion(context).answer()));
+  }
+
+  /** Needs no engine, because the answer says which one to install. */
+  private static NodeQueryAnswer majorVersion(OperationContext context) {
+    return RoleSteps.readRecord(context)
+        .flatMap(record -> new DataVersions(record).current())
+        .map(version -> new NodeQueryAnswer(0, version.toString()))
+        .orElseGet(() -> new NodeQueryAnswer(10, "the cluster has the version that it began with"));
   }
 
   private static NodeQueryAnswer connect(OperationContext context, RoleEngine engine) {

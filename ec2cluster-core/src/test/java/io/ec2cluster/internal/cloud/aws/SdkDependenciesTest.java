@@ -36,7 +36,7 @@ class SdkDependenciesTest {
     String own = Path.of("pom.xml").toUri().toString();
     List<String> clients = artifacts(own, OF_SDK);
 
-    assertThat(clients).startsWith("route53").contains("s3");
+    assertThat(clients).startsWith("secretsmanager").contains("route53", "s3");
     for (String client : clients) {
       String pom = "META-INF/maven/software.amazon.awssdk/" + client + "/pom.xml";
       List<String> named = artifacts(Resources.getResource(pom).toString(), OF_SDK);

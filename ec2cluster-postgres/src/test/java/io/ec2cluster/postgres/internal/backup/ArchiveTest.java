@@ -115,8 +115,8 @@ class ArchiveTest {
   private String answer(Command call) {
     if (call.arguments().contains("info")) {
       return """
-      [{"name":"maindb","status":{"code":0},"backup":[],
-        "archive":[{"id":"15-1","min":"000000010000000000000001","max":"%s"}]}]
+      [{"name":"maindb","status":{"code":0},"backup":[],"db":[{"id":1}],
+        "archive":[{"id":"15-1","database":{"id":1},"min":"000000010000000000000001","max":"%s"}]}]
       """
           .formatted(newest);
     }
