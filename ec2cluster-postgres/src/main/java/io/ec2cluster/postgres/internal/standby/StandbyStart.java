@@ -284,8 +284,9 @@ final class StandbyStart {
 
   private PrimaryLocation primary() throws InterruptedException {
     Map<Member, Standing> answers = source.ask();
-    return answers.keySet().stream()
-        .filter(member -> answers.get(member).isPrimary())
+    return answers.entrySet().stream()
+        .filter(answer -> answer.getValue().isPrimary())
+        .map(Map.Entry::getKey)
         .findFirst()
         .map(member ->
             new PrimaryLocation(
