@@ -134,7 +134,12 @@ class AgentSimulationTest {
 
   @Test
   void aPrimaryThatCrashesBeforeItsFirstHeartbeatOffersItsRole() {
-    heals(493, 6174);
+    heals(493);
+
+    // With this order of events, the last two faults hit the first primary and not its successor.
+    Scenario faults = Scenario.of(6174);
+    heals(
+        new Scenario(6175, faults.setup(), faults.opening(), faults.faults(), faults.flakiness()));
   }
 
   @Test
@@ -246,7 +251,7 @@ class AgentSimulationTest {
     // With this seed no pool check has noted the claimant, which would have to be waited for.
     ScenarioRun.Result result =
         ScenarioRun.play(
-            new Scenario(4, three, Opening.PRIMARY_IS_ISOLATED, List.of(first, second), 0));
+            new Scenario(7, three, Opening.PRIMARY_IS_ISOLATED, List.of(first, second), 0));
 
     result.requireSuccess();
     assertThat(String.join("\n", result.trace()))
