@@ -126,7 +126,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     nodes
         .killed(first, Moment.AFTER, steps.indexOf("record the new version"), command("--to", NEW))
         .expect(137);
-    agents.get(first).process().destroyForcibly();
+    agentOf(first).process().destroyForcibly();
     // Longer than a takeover would need.
     nodes.sql(second, "SELECT pg_sleep(15)");
     assertThat(List.of(second, third)).noneMatch(nodes::isPrimary);
@@ -207,9 +207,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     assertThat(nodes.sql(second, VERSION)).isEqualTo(CondaPostgres.LATEST.version());
     assertThat(nodes.sql(first, "SELECT data FROM pg_logical_slot_get_changes('feed', NULL, NULL)"))
         .contains("'pooled'");
-    assertThat(agents.get(first).errors())
-        .content()
-        .doesNotContain("the agent resumes the clients");
+    assertThat(agentOf(first).errors()).content().doesNotContain("the agent resumes the clients");
     awaitCandidates(first, 1);
   }
 }

@@ -71,7 +71,7 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
     awaitCandidates(first, 1);
     assertThat(nodes.sql(first, "SHOW synchronous_standby_names")).isEqualTo("ANY 1 (\"i-12\")");
 
-    agents.get(first).process().destroyForcibly();
+    agentOf(first).process().destroyForcibly();
     nodes.kill(first);
     Eventually.holds(() -> assertThat(nodes.primaryAddress()).contains(second.address()));
     assertHasAll(second, writer);

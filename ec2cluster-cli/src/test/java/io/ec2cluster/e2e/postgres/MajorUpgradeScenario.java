@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 
 /** Nodes of an earlier major version, with agents. */
@@ -107,5 +108,9 @@ abstract class MajorUpgradeScenario {
   void assertHasAll(Node node, RowWriter writer) {
     assertThat(nodes.sql(node, "SELECT id FROM written").lines().map(Long::valueOf))
         .containsAll(writer.acknowledged().stream().map(RowWriter.Acknowledged::id).toList());
+  }
+
+  ToolRun agentOf(Node node) {
+    return Objects.requireNonNull(agents.get(node));
   }
 }

@@ -147,7 +147,7 @@ class StandbyClusterIT {
 
     configure(west.node, east.stream(east.node, second), "");
     west.run("init").expect(0);
-    try (SqlWriter writer = east.nodes.writer("busy", () -> Optional.of(east.node.address()))) {
+    try (SqlWriter _ = east.nodes.writer("busy", () -> Optional.of(east.node.address()))) {
       assertThat(west.run("standby", "promote", ACCEPT).expect(3).errors())
           .contains("just archived");
     }

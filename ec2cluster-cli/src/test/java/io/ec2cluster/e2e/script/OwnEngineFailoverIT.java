@@ -101,7 +101,7 @@ class OwnEngineFailoverIT {
 
   @Test
   @Tag("full")
-  void theScriptsRedisKeepsItsKeysThroughAHandoverAndATakeover() throws Exception {
+  void theScriptsRedisKeepsItsKeysThroughATakeoverAndAHandover() throws Exception {
     Document page = Document.read("applications/extending.md");
     for (int number : NODES) {
       Path data = Files.createDirectories(node(number).resolve("data"));
@@ -115,15 +115,18 @@ class OwnEngineFailoverIT {
     start("script", number -> section.replace("/opt/cache", node(number) + "/data"));
     assertThat(redis(11, "INCR", "visits")).isEqualTo("1");
 
-    run(11, "handover").expect(0);
+    Eventually.holds(PATIENCE, () -> assertThat(redis(12, "GET", "visits")).isEqualTo("1"));
+
+    // Not after the handover: for some seconds then, a crashed primary is restarted instead.
+    assertThat(kill(11)).as("it found something to kill").isOne();
+    agents.get(1).awaitOutput("takeover: i-12 is the primary of own");
     assertThat(redis(12, "INCR", "visits")).isEqualTo("2");
+    agents.get(0).awaitOutput("is a replica again");
     Eventually.holds(PATIENCE, () -> assertThat(redis(11, "GET", "visits")).isEqualTo("2"));
     awaitSuccessor(11);
 
-    assertThat(kill(12)).as("it found something to kill").isOne();
-    agents.get(0).awaitOutput("takeover: i-11 is the primary of own");
+    run(12, "handover").expect(0);
     assertThat(redis(11, "INCR", "visits")).isEqualTo("3");
-    agents.get(1).awaitOutput("is a replica again");
     Eventually.holds(PATIENCE, () -> assertThat(redis(12, "GET", "visits")).isEqualTo("3"));
   }
 
