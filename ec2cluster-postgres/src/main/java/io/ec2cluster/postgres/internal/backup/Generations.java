@@ -25,7 +25,7 @@ record Generations(Server server, Stanza stanza) {
     List<Stanza> all = stanza.generations();
     if (time.isEmpty() && stanza.backups().isEmpty() && !all.isEmpty()) {
       throw new RefusedException(
-          "the latest state cannot be restored, because the cluster has no backup since it changed its major version.  'ec2cluster backup list' shows the times that can");
+          "the latest state cannot be restored, because the cluster has no backup since it changed its major version. 'ec2cluster backup list' shows the times that can");
     }
     return all.reversed().stream()
         .filter(one -> time.isEmpty() || !time.get().isBefore(one.backups().getFirst().covers()))
