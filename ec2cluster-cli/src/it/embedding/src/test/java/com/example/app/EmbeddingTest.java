@@ -242,6 +242,7 @@ class EmbeddingTest {
               "META-INF/MANIFEST.MF",
               "META-INF/LICENSE",
               "META-INF/NOTICE",
+              "module-info.class",
               "META-INF/services/io.ec2cluster.spi.EngineModule");
       assertThat(file.getManifest().getMainAttributes().getValue("Automatic-Module-Name"))
           .isEqualTo("io.ec2cluster.core");
