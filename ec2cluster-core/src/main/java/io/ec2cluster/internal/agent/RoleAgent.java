@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent;
 
+import com.google.common.base.Suppliers;
 import io.ec2cluster.Time;
 import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.ClusterSettings;
@@ -149,14 +150,14 @@ final class RoleAgent {
             .shared()
             .map(shared -> new ConfigCatchUp(engine, shared, samples, log, onNewSettings));
     this.work = new WorkRequestWorker(engine, samples, config, log);
-    CurrentNode current = new CurrentNode(engine);
+    Supplier<CurrentNode> current = Suppliers.memoize(() -> new CurrentNode(engine));
     this.poolers =
         Optional.of(engine.node())
             .filter(node -> node.managedPooler().isPresent() || PoolerPause.isConfigured(node))
             .map(any ->
-                new PoolerReconciler(engine, current, samples, () -> answers.primary().yes(), log));
+                new PoolerReconciler(engine, current.get(), samples, () -> answers.primary().yes(), log));
     this.ownPooler =
-        engine.node().managedPooler().map(any -> new PoolerSupervisor(engine, current, samples));
+        engine.node().managedPooler().map(any -> new PoolerSupervisor(engine, current.get(), samples));
     this.forwarding =
         failover
             .flatMap(any -> engine.node().forwarding())
