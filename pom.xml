@@ -95,6 +95,7 @@
     <maven-javadoc.version>3.12.0</maven-javadoc.version>
     <maven-invoker.version>3.11.0</maven-invoker.version>
     <build-helper.version>3.9.1</build-helper.version>
+    <moditect.version>1.3.0.Final</moditect.version>
     <maven-antrun.version>3.2.0</maven-antrun.version>
     <spotless.version>3.12.0</spotless.version>
     <jacoco.version>0.8.16</jacoco.version>
@@ -446,41 +447,27 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>${maven-antrun.version}</version>
+        </plugin>
+        <plugin>
+          <!-- Adds src/main/module/module-info.java to the finished jar of a module that names this plug-in.
+               So everything else is compiled and tested on the class path. -->
+          <groupId>org.moditect</groupId>
+          <artifactId>moditect-maven-plugin</artifactId>
+          <version>${moditect.version}</version>
           <executions>
             <execution>
-              <!-- Adds src/main/module/module-info.java to the finished jar of a module that gives this a phase.
-                   So everything else is compiled and tested on the class path. -->
               <id>module-info</id>
+              <phase>package</phase>
               <goals>
-                <goal>run</goal>
+                <goal>add-module-info</goal>
               </goals>
               <configuration>
-                <target>
-                  <property name="jar" value="${project.build.directory}/${project.build.finalName}.jar"/>
-                  <property name="descriptor" value="${project.build.directory}/module"/>
-                  <delete dir="${descriptor}"/>
-                  <mkdir dir="${descriptor}"/>
-                  <path id="modules">
-                    <restrict>
-                      <path refid="maven.compile.classpath"/>
-                      <!-- Its classes are in the driver's jar. -->
-                      <not><name regex="-client[.]jar$"/></not>
-                    </restrict>
-                  </path>
-                  <javac srcdir="src/main/module" sourcepath="" destdir="${descriptor}" release="${maven.compiler.release}"
-                         includeantruntime="false" nowarn="true" modulepathref="modules">
-                    <compilerarg value="--patch-module=${module.name}=${jar}"/>
-                    <compilerarg value="--module-version=${project.version}"/>
-                    <compilerarg line="-proc:none -Xlint:-module"/>
-                  </javac>
-                  <exec executable="${java.home}/bin/jar" failonerror="true">
-                    <arg line="-J-XX:TieredStopAtLevel=1 --update --date=${project.build.outputTimestamp}"/>
-                    <arg value="--file=${jar}"/>
-                    <arg value="-C"/>
-                    <arg value="${descriptor}"/>
-                    <arg value="module-info.class"/>
-                  </exec>
-                </target>
+                <module>
+                  <moduleInfoFile>src/main/module/module-info.java</moduleInfoFile>
+                </module>
+                <overwriteExistingFiles>true</overwriteExistingFiles>
+                <!-- A jar that was not made anew has its descriptor already. -->
+                <failOnWarning>false</failOnWarning>
               </configuration>
             </execution>
           </executions>
