@@ -528,6 +528,19 @@ class LauncherIT {
   }
 
   @Test
+  void brokenSourceIsNotBlamedOnTheNetwork() throws Exception {
+    Map<String, String> withMaven =
+        withMaven(
+            "echo '[WARNING] Could not transfer metadata'\necho '[ERROR] cannot find symbol'\nexit 1\n");
+
+    ProcessResult ended = run(Checkout.in(folder).withSources(), withMaven, "--version");
+
+    assertThat(ended.err())
+        .contains("cannot find symbol", "the build failed")
+        .doesNotContain("network");
+  }
+
+  @Test
   void firstUseWithoutCompilerSaysWhatToInstall() throws Exception {
     Checkout checkout = Checkout.in(folder).withSources();
     Path runtime = folder.resolve("runtime");
