@@ -179,7 +179,7 @@ class ShownCommandsIT {
         .contains("no problems");
   }
 
-  /** {@code DemoIT} checks the details, and runs {@code demo --failover}. */
+  /** {@code DemoIT} checks the details, and {@code .ci/run} runs {@code demo --failover}. */
   @Test
   void theReadmesClientFollowsTheDemosPrimary() throws IOException, SQLException {
     shown.take(README, "ec2cluster-cli/bin/ec2cluster demo --failover");

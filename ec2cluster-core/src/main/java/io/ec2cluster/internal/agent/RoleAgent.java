@@ -155,9 +155,13 @@ final class RoleAgent {
         Optional.of(engine.node())
             .filter(node -> node.managedPooler().isPresent() || PoolerPause.isConfigured(node))
             .map(any ->
-                new PoolerReconciler(engine, current.get(), samples, () -> answers.primary().yes(), log));
+                new PoolerReconciler(
+                    engine, current.get(), samples, () -> answers.primary().yes(), log));
     this.ownPooler =
-        engine.node().managedPooler().map(any -> new PoolerSupervisor(engine, current.get(), samples));
+        engine
+            .node()
+            .managedPooler()
+            .map(any -> new PoolerSupervisor(engine, current.get(), samples));
     this.forwarding =
         failover
             .flatMap(any -> engine.node().forwarding())

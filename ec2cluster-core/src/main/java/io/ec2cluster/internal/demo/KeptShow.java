@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
@@ -68,7 +69,7 @@ final class KeptShow implements DemoShow {
     int writers = ports.of(application.port());
     int readers = ports.of(application.port() + 1);
     int agents = ports.of(application.agentPort());
-    RoleShow show = new RoleShow(context, cluster, servers, play);
+    RoleShow show = new RoleShow(context, cluster, servers, play, OptionalInt.of(agents));
     show.prepare();
     configure(agents);
     new DemoProcesses(cluster, context.time()).startProxy(writers, readers);
@@ -81,7 +82,7 @@ final class KeptShow implements DemoShow {
             .put("page", "http://%s:%d/overview".formatted(ports.addresses().get(0), agents))
             .buildOrThrow();
     guide.writeEnvironment(urls);
-    show.startAgents(agents, guide.inEnvironment()).awaitHealth(cluster.nodes().get(0));
+    show.startAgents(guide.inEnvironment()).awaitHealth(cluster.nodes().get(0));
     guide.write(urls);
   }
 

@@ -2,6 +2,7 @@ package io.ec2cluster.internal.demo;
 
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Service;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -47,7 +48,7 @@ public final class RoleDemo implements DemoPlay {
   public Function<DemoCluster, DemoShow> prepare(OperationContext context, boolean fetch)
       throws InterruptedException {
     DemoServers servers = engine.prepare(context, fetch);
-    return cluster -> new RoleShow(context, cluster, servers, this);
+    return cluster -> new RoleShow(context, cluster, servers, this, OptionalInt.empty());
   }
 
   /** The same, but it refuses a place that the servers cannot use, and may leave them running. */
@@ -61,7 +62,13 @@ public final class RoleDemo implements DemoPlay {
         return cluster -> new KeptShow(context, cluster, servers, application, this);
       }
     }
-    return cluster -> new RoleShow(context, cluster, servers, this);
+    return cluster ->
+        new RoleShow(
+            context,
+            cluster,
+            servers,
+            this,
+            options.failover() ? OptionalInt.of(cluster.freePort()) : OptionalInt.empty());
   }
 
   @Override

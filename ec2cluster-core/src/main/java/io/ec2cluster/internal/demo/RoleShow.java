@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -33,11 +34,20 @@ final class RoleShow implements DemoShow {
   private final DemoServers servers;
   private final DemoPlay play;
 
-  RoleShow(OperationContext context, DemoCluster cluster, DemoServers servers, DemoPlay play) {
+  /** Present if the nodes are to fail over. */
+  private final OptionalInt agentPort;
+
+  RoleShow(
+      OperationContext context,
+      DemoCluster cluster,
+      DemoServers servers,
+      DemoPlay play,
+      OptionalInt agentPort) {
     this.context = context;
     this.cluster = cluster;
     this.servers = servers;
     this.play = play;
+    this.agentPort = agentPort;
   }
 
   @Override
@@ -68,12 +78,8 @@ final class RoleShow implements DemoShow {
 
   @Override
   public void failOver() throws InterruptedException {
-    int port = cluster.freePort();
-    for (DemoNode node : cluster.nodes()) {
-      cluster.configure(node, servers.section(node), DemoProcesses.agentKeys(node, port));
-    }
     print("");
-    startAgents(port, List.of()).run();
+    startAgents(List.of()).run();
     printNodes();
   }
 
@@ -87,20 +93,22 @@ final class RoleShow implements DemoShow {
     print("  cat " + CommandText.of(List.of(cluster.zoneFile().toString())));
   }
 
-  /** Writes the nodes' files. */
+  /** Writes the nodes' files. Failover arms only if it is on when the cluster is founded. */
   void prepare() throws InterruptedException {
     print("three nodes with " + servers.software());
     print("their files are in " + cluster.directory());
     for (DemoNode node : cluster.nodes()) {
       cluster.configure(node, servers.section(node));
+      agentPort.ifPresent(port ->
+          cluster.configure(node, servers.section(node), DemoProcesses.agentKeys(node, port)));
       servers.check(node);
     }
   }
 
   /** Returns once a replica would take over. */
-  TakeoverShow startAgents(int port, List<String> prefix) throws InterruptedException {
+  TakeoverShow startAgents(List<String> prefix) throws InterruptedException {
     print("every node runs 'ec2cluster agent', with 'failover: automatic'");
-    new DemoProcesses(cluster, context.time()).startAgents(port, prefix);
+    new DemoProcesses(cluster, context.time()).startAgents(agentPort.orElseThrow(), prefix);
     TakeoverShow takeover = new TakeoverShow(context, cluster, play);
     takeover.awaitCandidate();
     return takeover;
