@@ -45,7 +45,9 @@ public final class BaseBackup {
   }
 
   private Command command(Path directory, PrimaryLocation primary, Optional<String> slot) {
-    String source = SourceConninfo.of(server, primary, server.instanceId()).text();
+    // Under the member's name, the stream of the log would count as a replica that confirms
+    // commits.
+    String source = SourceConninfo.of(server, primary, PROGRAM).text();
     List<String> arguments =
         new ArrayList<>(
             List.of(

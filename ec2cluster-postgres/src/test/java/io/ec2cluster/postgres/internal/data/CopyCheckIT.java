@@ -7,12 +7,14 @@ import io.ec2cluster.Report;
 import io.ec2cluster.postgres.TestCluster;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.postgres.internal.server.Platform;
+import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +50,25 @@ class CopyCheckIT {
     assertThat(refused.message()).contains("there is no room for a copy of the primary i-11");
     assertThat(refused.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(cluster.sql(primary, "SELECT count(*) FROM pg_replication_slots;")).isEqualTo("0");
+  }
+
+  @Test
+  void aCopyThatIsUnderWayIsNoReplicaForCommitsToWaitFor() {
+    try (TestCluster own = new TestCluster()) {
+      Node first = own.node(11);
+      String slow = "exec %s --max-rate=32k \"$@\"".formatted(TestCluster.bin("pg_basebackup"));
+      Node copying = own.node(12, node -> node.binDirectory(own.binWith("pg_basebackup", slow)));
+      assertThat(own.init(first).outcome()).isEqualTo(Outcome.DONE);
+      CompletableFuture<Report> copy = CompletableFuture.supplyAsync(() -> own.init(copying));
+      own.awaitSql(
+          first, "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming';", "1");
+
+      List<Follower> followers = own.engine(first).followers();
+
+      own.stop(first, "immediate");
+      assertThat(copy.join().outcome()).isNotEqualTo(Outcome.DONE);
+      assertThat(followers).noneMatch(Follower::connected);
+    }
   }
 
   @Test
