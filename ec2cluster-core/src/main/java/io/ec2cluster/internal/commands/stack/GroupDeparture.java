@@ -12,6 +12,7 @@ import io.ec2cluster.internal.health.status.FailoverReport;
 import io.ec2cluster.internal.health.status.StatusSnapshot;
 import io.ec2cluster.internal.health.status.StatusVerdict;
 import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.admission.AdmissionFacts;
 import io.ec2cluster.internal.primary.admission.StartChecks;
 import io.ec2cluster.internal.primary.steps.Membership;
@@ -60,6 +61,10 @@ public final class GroupDeparture {
   }
 
   NodeQueryAnswer judge(Options options) {
+    if (Site.isStandby(node)) {
+      // No node can join it, so it would be held until the hook's last timeout.
+      return new NodeQueryAnswer(AS_PRIMARY, "a standby's next node copies the source again");
+    }
     boolean deleted = options.capacity().equals(Optional.of(0));
     Optional<String> need = deleted || options.begun() ? Optional.empty() : need(options);
     if (need.isPresent()) {

@@ -32,6 +32,7 @@ public final class NodeArrival {
   /** A search for the primary sits out an outage of AWS for some minutes. */
   private static final Duration QUESTION_TIMEOUT = Duration.ofMinutes(5);
 
+  private static final String STARTING = "start";
   private static final String DEAD = "dead";
   private static final int FAILED = 10;
 
@@ -72,7 +73,7 @@ public final class NodeArrival {
         return new Verdict("up", 0, "is up");
       } else if (state.equals("failed")) {
         return failure("has failed");
-      } else if (state.equals("start")) {
+      } else if (state.equals(STARTING)) {
         String now = property("InvocationID");
         attempt = now.equals(invocation) ? attempt : TimeLimit.of(time, patience, "");
         invocation = now;
@@ -103,20 +104,25 @@ public final class NodeArrival {
 
   /** Another new node would not mend that. One may be restoring, which this one cannot see. */
   private Optional<Verdict> withoutPrimary(String state) throws InterruptedException {
-    return findPrimary()
-        .filter(found ->
-            found.exitCode() == PrimarySearch.ONLY_BACKUP
-                || found.exitCode() == PrimarySearch.NOTHING)
-        .map(found ->
-            state.equals(DEAD) || found.exitCode() == PrimarySearch.ONLY_BACKUP
-                ? new Verdict(
-                    "waiting",
-                    0,
-                    "waits for the data, because the cluster " + found.output().strip())
-                : new Verdict(
-                    "waiting",
-                    PrimarySearch.NOTHING,
-                    "waits, because the cluster " + found.output().strip()));
+    return findPrimary().flatMap(found -> waiting(state, found));
+  }
+
+  /** A standby's copy may take longer than a stack's creation waits. */
+  private static Optional<Verdict> waiting(String state, CommandResult found) {
+    String lack = "because the cluster " + found.output().strip();
+    Verdict forData = new Verdict("waiting", 0, "waits for the data, " + lack);
+    return switch (found.exitCode()) {
+      case PrimarySearch.ONLY_BACKUP -> Optional.of(forData);
+      case PrimarySearch.ONLY_SOURCE ->
+          Optional.of(new Verdict("waiting", 0, "still copies the source"))
+              .filter(any -> state.equals(STARTING));
+      case PrimarySearch.NOTHING ->
+          Optional.of(
+              state.equals(DEAD)
+                  ? forData
+                  : new Verdict("waiting", PrimarySearch.NOTHING, "waits, " + lack));
+      default -> Optional.empty();
+    };
   }
 
   private static Verdict working(String reason) {

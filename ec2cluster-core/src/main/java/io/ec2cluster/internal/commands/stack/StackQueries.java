@@ -3,6 +3,7 @@ package io.ec2cluster.internal.commands.stack;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.health.status.FailoverReadiness;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.spi.EngineNode;
@@ -33,12 +34,12 @@ public final class StackQueries {
                 FirstRestore.oldest(context.cloud().metadata().instanceId(), options).answer()),
         new Query<>(
             "node find-primary",
-            "For a stack's scripts: exit 0 if another node is a running primary, 13 if this one is, 10 if there is only a backup, 11 if nothing",
+            "For a stack's scripts: exit 0 if another node is a running primary, 13 if this one is, 10 if there is only a backup, 12 if only a source to follow, 11 if nothing",
             NoSettings.class,
             (context, options) -> PrimarySearch.run(context, engine).answer()),
         new Query<>(
             "node connect",
-            "For a stack's scripts: exit 0 if a connection to the primary name reaches a primary, and 10 if not",
+            "For a stack's scripts: exit 0 if a connection to the primary name reaches a primary or this standby, and 10 if not",
             NoSettings.class,
             (context, options) -> connect(context, engine).answer()),
         new Query<>(
@@ -75,7 +76,10 @@ public final class StackQueries {
     EngineNode node = engine.node(context);
     String name = context.names().primary().text();
     Standing standing = node.standingOf(new Member("primary", name, node.port()));
-    return new NodeQueryAnswer(standing.isPrimary() ? 0 : 10, name + ": " + standing.description());
+    // A standby is in recovery, and may refuse this node because it has its source's passwords.
+    boolean reached =
+        Site.isStandby(node) ? standing.answer() != Standing.Answer.NO : standing.isPrimary();
+    return new NodeQueryAnswer(reached ? 0 : 10, name + ": " + standing.description());
   }
 
   /** Earlier agents take over with the role record in the zone too. */

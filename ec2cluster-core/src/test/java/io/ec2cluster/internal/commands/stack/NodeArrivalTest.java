@@ -32,6 +32,8 @@ class NodeArrivalTest {
           init, start,               0,    0,  is still at work
           init, start,               11,   11, has no primary
           init, start,               5,    0,  is still at work
+          init, start,               12,   0,  still copies the source
+          init, auto-restart,        12,   10, fails again and again
           init, auto-restart,        0,    10, fails again and again
           init, auto-restart,        5,    10, fails again and again
           init, start failed,        11,   10, has failed
