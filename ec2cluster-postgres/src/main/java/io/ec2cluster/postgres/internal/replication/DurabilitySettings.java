@@ -9,6 +9,7 @@ import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.StandbySignal;
 import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import java.sql.SQLException;
@@ -163,7 +164,8 @@ public final class DurabilitySettings {
         found.addAll(ofPrimary(member, standbys, version));
       }
     } catch (SQLException | EnvironmentException | UsageException unasked) {
-      if (cluster.synchronousReplicas() > 0) {
+      // A standby cluster makes no commits, and has its source's passwords.
+      if (cluster.synchronousReplicas() > 0 && StandbySignal.find(server).isEmpty()) {
         found.add(
             new Maintenance.Caveat(
                 "whether its settings let commits wait is not known: " + unasked.getMessage(),

@@ -266,11 +266,11 @@ public final class PasswordRotation {
   }
 
   /**
-   * Also true if the connection is not in our file. The server is asked: a run may have been killed
-   * before its reload.
+   * Also true if our file has no connection, or an empty one as on a standby cluster that only
+   * reads an archive. The server is asked: a run may have been killed before its reload.
    */
   private boolean receiverUses(String user) throws InterruptedException {
-    return !server.config().ownedValues().containsKey(StandbyConfig.CONNINFO)
+    return server.config().ownedValues().getOrDefault(StandbyConfig.CONNINFO, "").isEmpty()
         || !new StandbyConfig(server).ownsConnection()
         || server.sql().probeOrFail("SHOW primary_conninfo;").stream()
             .anyMatch(row -> Conninfo.parse(row.get(0)).find("user").equals(Optional.of(user)));
