@@ -121,6 +121,9 @@ public final class PostgresEngine implements RoleEngine {
     if (ClusterCertificate.isWanted(context.settings(), context.settings(PostgresSettings.class))) {
       tasks.add(CertificateOperations.task());
     }
+    if (context.settings(PostgresSettings.class).standby().isPresent()) {
+      tasks.add(StandbyOperations.task());
+    }
     return tasks;
   }
 

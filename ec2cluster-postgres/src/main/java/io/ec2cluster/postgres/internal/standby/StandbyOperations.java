@@ -1,18 +1,26 @@
 package io.ec2cluster.postgres.internal.standby;
 
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.agent.Task;
+import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.internal.commands.backup.RoleReset;
+import io.ec2cluster.internal.primary.steps.StopNote;
 import io.ec2cluster.postgres.StandbyDetachOptions;
 import io.ec2cluster.postgres.StandbyPromoteOptions;
 import io.ec2cluster.postgres.StandbyStartOptions;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.StandbyLimits;
+import io.ec2cluster.postgres.internal.server.StandbySignal;
 import io.ec2cluster.postgres.internal.steps.StandbySource;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.RoleEngine;
+import io.ec2cluster.spi.Step;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -20,6 +28,8 @@ import java.util.function.Function;
 public final class StandbyOperations {
   /** Long enough for a task of the agent to end. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private static final String CHECK = "standby check";
 
   private StandbyOperations() {}
 
@@ -45,7 +55,38 @@ public final class StandbyOperations {
             "Make this cluster a read-only standby of postgres.standby.from",
             StandbyStartOptions.class,
             (context, options) -> new StandbyStart(engine, servers.apply(context), options).plan(),
-            any -> PATIENCE));
+            any -> PATIENCE),
+        new Change<>(
+            CHECK,
+            "Restart this standby if it waits because its source has raised a limit",
+            NoSettings.class,
+            (context, none) -> check(engine, servers.apply(context))));
+  }
+
+  /** The agent's task. An ordinary replica gets its restart when it falls out of the pool. */
+  public static Task task() {
+    return Task.of(CHECK, new NoSettings(), Duration.ofMinutes(1));
+  }
+
+  private static Plan check(RoleEngine engine, Server server) throws InterruptedException {
+    boolean waits =
+        StandbySignal.find(server).isPresent()
+            && Replay.ask(server).filter(Replay::paused).isPresent()
+            && StandbyLimits.lacking(server).isPresent();
+    return waits
+        ? Plan.builder()
+            .step(
+                Step.named("raise the limits")
+                    .description("Restart the server with its source's limits, as 'init' does")
+                    .action(step -> {
+                      // If this is cut off after the stop, the agent starts the server.
+                      StopNote stop = new StopNote(server.context());
+                      stop.writeRestart(step.time().now(), Map.of());
+                      RoleReset.init(engine, server.context());
+                      stop.delete();
+                    }))
+            .build()
+        : Plan.empty();
   }
 
   /** The answer to a command that has done its work before, or has none here. */
