@@ -140,8 +140,10 @@ public final class StandbyNode {
 
   /** For core, the node of a standby cluster is its primary. */
   public Probe probe(Probe found) {
-    return StandbySignal.find(server)
-        .filter(any -> found.role().isPresent())
+    return found
+        .role()
+        .filter(Role.REPLICA::equals)
+        .flatMap(any -> StandbySignal.find(server))
         .map(signal ->
             new Probe(
                 found.running(),
@@ -172,7 +174,9 @@ public final class StandbyNode {
   public Standing standing(ReplicationStatusReader reader) throws InterruptedException {
     if (!follows()) {
       Standing own = reader.own();
-      return with(own, own.role(), own.unfit().or(() -> new MarkWatch(server).lately()));
+      return own.isPrimary()
+          ? own
+          : with(own, own.role(), own.unfit().or(() -> new MarkWatch(server).lately()));
     }
     Optional<ServerState> state = ServerState.reply(server).answer();
     if (state.isEmpty()) {
