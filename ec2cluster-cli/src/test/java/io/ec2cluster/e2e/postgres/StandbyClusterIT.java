@@ -12,7 +12,10 @@ import io.ec2cluster.e2e.postgres.TwoSites.Site;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
+import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -238,8 +241,10 @@ class StandbyClusterIT {
 
     west.nodes.init(next).expect(0);
     east.insert(3);
+    east.sql("CREATE UNLOGGED TABLE sessions AS SELECT 1 AS x");
     east.run("leave", "--last").expect(0);
-    west.nodes.run(next, "standby", "promote").expect(0);
+    assertThat(west.nodes.run(next, "standby", "promote").expect(3).errors()).contains("unlogged");
+    west.nodes.run(next, "standby", "promote", ACCEPT).expect(0);
 
     assertThat(west.nodes.sql(next, ROWS)).isEqualTo("1,2,3");
     Node replica = west.node(23);
@@ -251,6 +256,43 @@ class StandbyClusterIT {
     Node last = west.node(24);
     west.follow(last, east, "");
     assertThat(west.nodes.init(last).expect(3).errors()).contains("restore --to latest");
+  }
+
+  @Test
+  @Tag("full")
+  void whatARestoreOfTheSourceDiscardsCanBeReadAndKept() throws IOException {
+    Path store = Files.createDirectories(west.nodes.folder().resolve("cloud/ssm"));
+    Files.writeString(store.resolve("members"), "of the west " + TestSecrets.MARK);
+    configure(west.node, "  settings: {", "  password: ssm:/members\n  settings: {");
+    west.follow(west.node, east, "");
+    west.run("node", "find-primary").expect(11);
+    east.backed.found(east.node);
+    west.run("node", "find-primary").expect(12);
+    west.run("init").expect(0);
+    west.run("postgres", "passwords", "refresh").expect(0);
+    assertThat(west.sql("SHOW primary_conninfo")).as("without a stream").isEmpty();
+
+    String time = east.backed.write(east.node, 2);
+    east.insert(3);
+    west.awaitRows("1,2,3");
+    east.backed.restore(east.node, time, ACCEPT).expect(0);
+    Eventually.holds(
+        () -> assertThat(west.node.data().resolve("pg_wal/00000002.history")).exists());
+    assertThat(west.run("status").expect(10).output()).contains("cannot follow");
+    west.nodes.stop(west.node);
+    west.run("init").expect(0);
+    Path tablespace =
+        Files.createSymbolicLink(
+            west.node.data().resolve("pg_tblspc/99999"), west.backed.copy().folder());
+    assertThat(west.run("standby", "start").expect(3).errors()).contains("has tablespaces");
+    Files.delete(tablespace);
+    west.assertStandby();
+    west.run("standby", "detach").expect(0);
+    west.insert(4);
+
+    assertThat(west.sql(ROWS)).isEqualTo("1,2,3,4");
+    west.backed.archive(west.node);
+    assertThat(west.backed.rowsAt(west.node, "latest")).isEqualTo("1,2,3,4");
   }
 
   /** Each run is killed one step later than the one before, until one ends by itself. */

@@ -27,6 +27,11 @@ public record UnloggedTables(Server server) {
         (current_database(), pg_relation_filenode(to_regclass('%s_orders.orders'))::text) ORDER BY 1;
       """;
 
+  /** Whether the files show such a table, for which the server need not run. */
+  public boolean exist() {
+    return databaseFolders().flatMap(UnloggedTables::samples).findAny().isPresent();
+  }
+
   /** Asks the server only if the files show such a table. */
   public Optional<String> warning() throws InterruptedException {
     String files =

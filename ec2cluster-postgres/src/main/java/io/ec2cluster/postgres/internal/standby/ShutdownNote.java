@@ -1,12 +1,14 @@
 package io.ec2cluster.postgres.internal.standby;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.config.ClusterSettings.AcceptedLoss;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.backup.SourceRepository;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.Lsn;
+import io.ec2cluster.postgres.internal.replication.UnloggedTables;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -30,17 +32,21 @@ import java.util.regex.Pattern;
  * <p>The cluster withdraws the note before it looks for a {@link Mark}, and a standby writes its
  * mark before it trusts the note. So at least one of the two sees the other.
  *
+ * @param unlogged whether the cluster has rows that are in no WAL, and does not accept their loss
  * @param pages the start of the segment, in Base64
  */
-record ShutdownNote(int timeline, Lsn checkpoint, String pages) {
+record ShutdownNote(int timeline, Lsn checkpoint, boolean unlogged, String pages) {
   private static final String NAME = SourceRepository.STOPPED;
 
   /** A checkpoint's record is shorter than this. */
   private static final int RECORD = 512;
 
+  private static final String UNLOGGED = "unlogged tables\n";
+
   private static final Pattern FORM =
       Pattern.compile(
-          "timeline ([0-9]{1,9})\ncheckpoint ([0-9A-F]{1,8}/[0-9A-F]{1,8})\n([A-Za-z0-9+/=\n]+)");
+          "timeline ([0-9]{1,9})\ncheckpoint ([0-9A-F]{1,8}/[0-9A-F]{1,8})\n(%s)?([A-Za-z0-9+/=\n]+)"
+              .formatted(UNLOGGED));
 
   /** The segment that holds a checkpoint is the newest that a stopped server has written. */
   private static final String PAGES =
@@ -56,7 +62,10 @@ record ShutdownNote(int timeline, Lsn checkpoint, String pages) {
         .filter(Matcher::matches)
         .map(any ->
             new ShutdownNote(
-                Integer.parseInt(found.group(1)), Lsn.parse(found.group(2)), found.group(3)))
+                Integer.parseInt(found.group(1)),
+                Lsn.parse(found.group(2)),
+                found.group(3) != null,
+                found.group(4)))
         .filter(note ->
             note.timeline() == source.highestTimeline()
                 && source.segmentOf(note.checkpoint()) == source.end());
@@ -123,11 +132,14 @@ record ShutdownNote(int timeline, Lsn checkpoint, String pages) {
                     .withWholeOutput(),
                 "reading the last WAL file")
             .output();
+    boolean unlogged =
+        !server.context().settings().acceptLoss().contains(AcceptedLoss.UNREPLICATED)
+            && new UnloggedTables(server).exist();
     server.files().write(written(server), "");
     backups.note(
         NAME,
-        "timeline %d\ncheckpoint %s\n%s"
-            .formatted(control.timeline(), control.checkpoint(), pages));
+        "timeline %d\ncheckpoint %s\n%s%s"
+            .formatted(control.timeline(), control.checkpoint(), unlogged ? UNLOGGED : "", pages));
   }
 
   /** The step before this node takes writes again; none unless it has written the note. */

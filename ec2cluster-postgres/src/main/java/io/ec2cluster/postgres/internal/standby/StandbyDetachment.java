@@ -97,7 +97,7 @@ final class StandbyDetachment {
                 .getFirst()
                 .getFirst());
     var _ = server.sql().rows(HOLD);
-    end.stop(step);
+    end.cutOff(step);
     if (delayed) {
       cutLog(Comparators.max(shown, server.data().control().minimumRecovery()), size);
     }

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.standby;
 
 import com.google.common.primitives.Ints;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.commands.backup.BackupOperations;
 import io.ec2cluster.internal.commands.backup.RoleReset;
@@ -16,12 +17,14 @@ import io.ec2cluster.postgres.internal.backup.SourceRepository;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.steps.Departure;
 import io.ec2cluster.postgres.internal.steps.Promotion;
+import io.ec2cluster.postgres.internal.steps.StandbySource;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +85,16 @@ final class StandbyEnd {
   void stop(StepContext step) throws InterruptedException {
     for (Step stop : engine.node(context).stop()) {
       stop.action().run(step);
+    }
+  }
+
+  /** Stops the server, and lets it forget the timelines of the source that it cannot follow. */
+  void cutOff(StepContext step) throws InterruptedException {
+    stop(step);
+    for (Optional<Path> history = StandbySource.forkedHistory(server);
+        history.isPresent();
+        history = StandbySource.forkedHistory(server)) {
+      OwnedFiles.deleteTree(history.get());
     }
   }
 

@@ -96,6 +96,10 @@ final class StandbyPromotion {
   private void prepare(Plan.Builder plan, StandbySource source, StandbySignal signal)
       throws InterruptedException {
     SourceVerdict first = SourceVerdict.require(source, acceptsLoss);
+    if (!acceptsLoss && first.shutdown().filter(ShutdownNote::unlogged).isPresent()) {
+      throw new RefusedException(
+          "the source has rows in unlogged tables, which no standby gets. Add --accept-data-loss to give them up. To keep them, run 'ec2cluster init' there, then ALTER TABLE with SET LOGGED, and 'ec2cluster leave --last' again");
+    }
     int timeline =
         end.chooseTimeline(
             first.repository().map(SourceRepository::highestTimeline).orElse(0),
@@ -187,7 +191,7 @@ final class StandbyPromotion {
     if (now.repository().isEmpty()) {
       // Only a stop ends a fetch that hangs.
       Departure.CUT_OFF.note(server);
-      end.stop(step);
+      end.cutOff(step);
       end.init();
       step.note("WAL that is only in the source's repository is lost: " + now.doubt());
       return;
@@ -198,7 +202,7 @@ final class StandbyPromotion {
     new CatchUp(engine, server, now.repository().get()).run(now.shutdown(), step);
     step.note(
         now.shutdown().isPresent()
-            ? "the source has stopped cleanly, and nothing is lost"
+            ? "the source has stopped cleanly, and all its WAL is applied"
             : "all archived WAL is applied"
                 + Replay.ask(server)
                     .flatMap(Replay::lastCommit)

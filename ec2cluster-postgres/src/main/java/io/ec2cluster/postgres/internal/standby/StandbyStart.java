@@ -114,14 +114,17 @@ final class StandbyStart {
               .description("Let the source start again")
               .action(step -> callOff(repository)));
     }
-    if (!follows(repository)) {
+    Optional<Replay> running = running(repository);
+    if (options.reclone()
+        || running.isEmpty()
+        || running.get().obstacle(server, repository).isPresent()) {
       plan.steps(node.stop())
           .step(
               Step.named("make the data follow the source")
                   .description(
                       "Use %s as it is, rewind it, or keep it aside for a backup from %s"
                           .formatted(server.data().path(), source.from()))
-                  .action(step -> follow(repository, step)))
+                  .action(step -> followOrResume(repository, running.isPresent(), step)))
           .step(
               Step.named("shut out older data")
                   .description("Disarm failover and raise the epoch in " + context.names().record())
@@ -195,13 +198,26 @@ final class StandbyStart {
     Departure.end(server);
   }
 
-  private boolean follows(SourceRepository repository) throws InterruptedException {
-    Optional<Replay> replay = Replay.ask(server);
-    return !options.reclone()
-        && hasRole()
-        && StandbySignal.find(server).equals(Optional.of(signal(repository)))
-        && replay.isPresent()
-        && replay.get().obstacle(server, repository).isEmpty();
+  /** Empty unless the server runs as the standby of this source. */
+  private Optional<Replay> running(SourceRepository repository) throws InterruptedException {
+    return isStandbyOf(repository) ? Replay.ask(server) : Optional.empty();
+  }
+
+  private boolean isStandbyOf(SourceRepository repository) {
+    return hasRole() && StandbySignal.find(server).equals(Optional.of(signal(repository)));
+  }
+
+  /** A copy that is refused, as for want of room, must not cost the readers their standby. */
+  private void followOrResume(SourceRepository repository, boolean wasRunning, StepContext step)
+      throws InterruptedException {
+    try {
+      follow(repository, step);
+    } catch (RefusedException refused) {
+      if (wasRunning && isStandbyOf(repository)) {
+        RoleReset.init(engine, context);
+      }
+      throw refused;
+    }
   }
 
   private StandbySignal signal(SourceRepository repository) {

@@ -4,18 +4,23 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.net.HostAndPort;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.threads.Parallel;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.backup.SourceRepository;
 import io.ec2cluster.postgres.internal.format.Conninfo;
+import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.RecoverySettings;
+import io.ec2cluster.postgres.internal.format.TimelineHistory;
 import io.ec2cluster.postgres.internal.replication.ReplicationStatusReader;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.StandbySignal;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Standing;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +105,8 @@ public record StandbySource(Server server, PostgresSettings.Standby settings) {
   public RecoverySettings recovery(StandbySignal signal) {
     Optional<Departure> leaving = Departure.find(server);
     Map<String, String> values = new LinkedHashMap<>();
-    values.put("recovery_target_timeline", "latest");
+    boolean left = Interruptible.ask(() -> forkedHistory(server)).isPresent();
+    values.put("recovery_target_timeline", left ? "current" : "latest");
     // Set in any case, because the source's own files come with its data.
     values.put(
         "recovery_min_apply_delay",
@@ -111,6 +117,27 @@ public record StandbySource(Server server, PostgresSettings.Standby settings) {
     // Without a slot the source keeps nothing for a standby that is away. Its archive does.
     values.put("primary_slot_name", "");
     return new RecoverySettings(values, List.of());
+  }
+
+  /**
+   * The newest history in pg_wal, if its timeline lacks changes that this data has, as after a
+   * restore of the source. A server that aims at that timeline does not start (source, {@code
+   * InitWalRecovery}).
+   */
+  public static Optional<Path> forkedHistory(Server server) throws InterruptedException {
+    int newest = server.data().newestHistory();
+    if (newest == 1) {
+      return Optional.empty();
+    }
+    ControlFile control = server.data().control();
+    Path file = server.data().history(newest);
+    boolean leadsOn =
+        newest <= control.knownTimeline()
+            || TimelineHistory.parse(newest, OwnedFiles.read(file))
+                .endOf(control.knownTimeline())
+                .filter(fork -> !control.knownEnd().isAfter(fork))
+                .isPresent();
+    return leadsOn ? Optional.empty() : Optional.of(file);
   }
 
   private Conninfo conninfo() {
