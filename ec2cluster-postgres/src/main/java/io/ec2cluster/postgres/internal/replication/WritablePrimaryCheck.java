@@ -30,11 +30,11 @@ public final class WritablePrimaryCheck {
 
   /**
    * Whether commits wait for replicas of which none is connected. Their states are hidden from
-   * ordinary roles, their names are not.
+   * ordinary roles, their names are not. A standby cluster's node makes no commits.
    */
   private static final String AWAITS_NOBODY =
       """
-      names <> '' AND current_setting('synchronous_commit') NOT IN ('local', 'off')
+      names <> '' AND NOT pg_is_in_recovery() AND current_setting('synchronous_commit') NOT IN ('local', 'off')
       AND NOT EXISTS (SELECT FROM pg_stat_replication WHERE application_name NOT IN ('', 'ec2cluster')
         AND (strpos(names, '*') > 0 OR strpos(lower(names), lower(application_name)) > 0))\
       """;
