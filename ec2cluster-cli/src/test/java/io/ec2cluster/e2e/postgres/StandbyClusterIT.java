@@ -100,6 +100,7 @@ class StandbyClusterIT {
     assertThat(east.run("lease", "check", "--start").expect(10).output()).contains(REPLACED);
     assertThat(east.nodes.run(replica, "promote", "--force").expect(3).errors()).contains(REPLACED);
     assertThat(east.run("restore", "--to", "latest", ACCEPT).expect(3).errors()).contains(REPLACED);
+    east.nodes.run(replica, "node", "may-leave", "--capacity", "1").expect(11);
     east.backed.reachArchive(false);
     assertThat(east.run("init").expect(3).errors()).as("a mark that was seen").contains(REPLACED);
     east.backed.reachArchive(true);

@@ -61,9 +61,12 @@ public final class GroupDeparture {
   }
 
   NodeQueryAnswer judge(Options options) {
+    // These would wait in vain for a successor, and have no primary that 'leave' could tell.
     if (Site.isStandby(node)) {
-      // No node can join it, so it would be held until the hook's last timeout.
       return new NodeQueryAnswer(AS_PRIMARY, "a standby's next node copies the source again");
+    }
+    if (Site.of(node).flatMap(site -> site.whyReplaced(false)).isPresent() && !isOwner()) {
+      return new NodeQueryAnswer(AS_PRIMARY, "a standby has replaced this cluster");
     }
     boolean deleted = options.capacity().equals(Optional.of(0));
     Optional<String> need = deleted || options.begun() ? Optional.empty() : need(options);
@@ -72,13 +75,17 @@ public final class GroupDeparture {
           .map(heir -> new NodeQueryAnswer(AS_REPLICA_LATER, heir))
           .orElse(new NodeQueryAnswer(NO, need.get()));
     }
-    if (StartChecks.notOwner(new AdmissionFacts(context, node)).isPresent()) {
+    if (!isOwner()) {
       Optional<String> original = options.begun() ? Optional.empty() : copyOf();
       return original
           .map(data -> new NodeQueryAnswer(AS_MERE_COPY, data))
           .orElse(new NodeQueryAnswer(AS_REPLICA, "the cluster does not need this node"));
     }
     return deleted ? new NodeQueryAnswer(AS_PRIMARY, "the group is to be empty") : asPrimary();
+  }
+
+  private boolean isOwner() {
+    return StartChecks.notOwner(new AdmissionFacts(context, node)).isEmpty();
   }
 
   private Optional<String> need(Options options) {

@@ -23,7 +23,7 @@ public final class StackQueries {
     return List.of(
         new Query<>(
             "node may-leave",
-            "For a stack's scripts: exit 0 if this replica may leave, 13 if its volume is also a mere copy, 11 if this primary may leave, 12 after a handover, 10 if it is needed, 14 if it is needed as a replica of the node that is printed",
+            "For a stack's scripts: exit 0 if this replica may leave, 13 if its volume is also a mere copy, 11 if this node may just end, 12 after a handover, 10 if it is needed, 14 if it is needed as a replica of the node that is printed",
             GroupDeparture.Options.class,
             (context, options) -> new GroupDeparture(context, engine).judge(options).answer()),
         new Query<>(
