@@ -131,6 +131,8 @@ final class StandbyEnd {
         Step.named("take a backup")
             .description("Back the new primary up to " + new PgBackRest(server).to())
             .action(step -> {
+              // pgBackRest refuses a control file that still has the source's timeline.
+              server.sql(server.startTimeout()).execute("CHECKPOINT;");
               BackupOperations.takeFirst(
                   BackupRepository.of(engine, context), Optional.empty(), step);
               end.run();
