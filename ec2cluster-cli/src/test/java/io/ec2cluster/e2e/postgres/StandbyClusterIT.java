@@ -151,6 +151,7 @@ class StandbyClusterIT {
 
     configure(west.node, east.stream(east.node, second), "");
     west.run("init").expect(0);
+    east.sql(SqlWriter.PREPARATION);
     try (SqlWriter _ = east.nodes.writer("busy", () -> Optional.of(east.node.address()))) {
       assertThat(west.run("standby", "promote", ACCEPT).expect(3).errors())
           .contains("just archived");
