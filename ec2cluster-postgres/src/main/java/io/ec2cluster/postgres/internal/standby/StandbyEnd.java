@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.standby;
 
 import com.google.common.primitives.Ints;
 import io.ec2cluster.RefusedException;
+import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.commands.backup.BackupOperations;
 import io.ec2cluster.internal.commands.backup.RoleReset;
@@ -16,12 +17,14 @@ import io.ec2cluster.postgres.internal.backup.SourceRepository;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.steps.Departure;
 import io.ec2cluster.postgres.internal.steps.Promotion;
+import io.ec2cluster.postgres.internal.steps.StandbySource;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +88,16 @@ final class StandbyEnd {
     }
   }
 
+  /** Stops the server, and lets it forget the timelines of the source that it cannot follow. */
+  void cutOff(StepContext step) throws InterruptedException {
+    stop(step);
+    for (Optional<Path> history = StandbySource.forkedHistory(server);
+        history.isPresent();
+        history = StandbySource.forkedHistory(server)) {
+      OwnedFiles.deleteTree(history.get());
+    }
+  }
+
   /** After the first of these steps there is no way back. */
   List<Step> promoting() throws InterruptedException {
     List<Step> steps = new ArrayList<>();
@@ -118,6 +131,8 @@ final class StandbyEnd {
         Step.named("take a backup")
             .description("Back the new primary up to " + new PgBackRest(server).to())
             .action(step -> {
+              // pgBackRest refuses a control file that still has the source's timeline.
+              server.sql(server.startTimeout()).execute("CHECKPOINT;");
               BackupOperations.takeFirst(
                   BackupRepository.of(engine, context), Optional.empty(), step);
               end.run();
