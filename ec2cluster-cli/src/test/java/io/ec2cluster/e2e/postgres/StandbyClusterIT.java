@@ -207,6 +207,7 @@ class StandbyClusterIT {
         "CREATE SUBSCRIPTION orders CONNECTION 'host=/nowhere' PUBLICATION orders WITH (connect = false)");
     east.run("backup", "now").expect(0);
     west.follow(west.node, east, ", delay: 1h");
+    configure(west.node, "engine: postgres\n", "engine: postgres\nsynchronous: {strict: true}\n");
     west.run("init").expect(0);
     east.sql("DELETE FROM kept");
     east.backed.archive(east.node);
@@ -219,7 +220,7 @@ class StandbyClusterIT {
     List<String> before = east.files();
 
     west.run("standby", "detach").expect(0);
-    west.insert(2);
+    west.sql("SET synchronous_commit = local; INSERT INTO kept VALUES (2)");
 
     assertThat(west.sql(ROWS)).isEqualTo("1,2");
     assertThat(west.sql("SELECT subslotname IS NULL FROM pg_subscription")).isEqualTo("t");

@@ -21,6 +21,7 @@ public final class RestoredCopyIsolation {
       """
       SET session_replication_role = replica;
       SET default_transaction_read_only = off;
+      SET synchronous_commit = local;
       CREATE TEMPORARY TABLE outward AS
         SELECT format('ALTER SUBSCRIPTION %I DISABLE; ALTER SUBSCRIPTION %1$I SET (slot_name = NONE)', subname) AS stop,
           format('the subscription %I (ALTER SUBSCRIPTION %1$I SET (slot_name = %L); ALTER SUBSCRIPTION %1$I ENABLE)', subname, subslotname) AS what
