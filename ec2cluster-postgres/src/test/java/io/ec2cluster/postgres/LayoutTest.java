@@ -274,7 +274,7 @@ class LayoutTest {
   private static PostgresLayout find(PostgresSettings settings, String version, Machine machine)
       throws InterruptedException {
     return new LayoutFinder(settings, machine, new ScriptedCommands(Map.of("postgres", version)))
-        .find();
+        .find(machine.at("/var/lib/ec2cluster"));
   }
 
   private void debian(String version, String name, int port) throws IOException {

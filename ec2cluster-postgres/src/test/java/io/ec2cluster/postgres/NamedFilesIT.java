@@ -104,7 +104,7 @@ class NamedFilesIT {
             .build();
     return new LayoutFinder(
             settings, new Machine(folder, List.of(), "root", true), new ProcessCommands(Map.of()))
-        .find();
+        .find(folder.resolve("state"));
   }
 
   private void make(String script) throws InterruptedException {

@@ -200,7 +200,7 @@ class RpmLayoutTest {
   private PostgresLayout find(PostgresSettingsBuilder settings) throws InterruptedException {
     return new LayoutFinder(
             settings.build(), machine, new ScriptedCommands(Map.of("postgres", VERSION)))
-        .find();
+        .find(root.resolve("state"));
   }
 
   private void distribution() throws IOException {

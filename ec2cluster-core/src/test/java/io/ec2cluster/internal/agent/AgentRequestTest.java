@@ -3,6 +3,8 @@ package io.ec2cluster.internal.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.health.members.MemberFacts;
 import java.nio.file.Path;
@@ -75,7 +77,16 @@ class AgentRequestTest {
 
   @Test
   void aRequestOfAnotherEpochIsRefused() throws InterruptedException {
-    assertThat(request("i-1", 2, 60)).contains("outcome=REFUSED");
+    assertThat(request("i-1", 2, 60)).contains("outcome=REFUSED", "busy=false");
     assertThat(nodes.first.steps).isEmpty();
+  }
+
+  @Test
+  void theAnswerSaysThatAnotherOperationWasInTheWay() throws InterruptedException {
+    OperationContext context = nodes.context();
+    try (NodeLock _ =
+        NodeLock.acquire(context.stateDirectory(), context.cluster(), "i-1", "init", nodes.time)) {
+      assertThat(request("i-1", 1, 60)).contains("outcome=REFUSED", "busy=true");
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.agent.actions;
 
+import io.ec2cluster.internal.plan.context.OperationRun;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
@@ -176,14 +177,20 @@ public final class WorkRequestWorker {
     WorkRequest request = taken.get();
     WorkRequest answer = request.answered(Outcome.INTERNAL_ERROR, "see the log of its agent");
     try {
-      Report report =
-          request.kind() == WorkRequest.Kind.CONFIGURE
-              ? config.orElseThrow(WorkRequestWorker::withoutStore).tryCandidate(request)
-              : engine.runBecause(
-                  "a command has asked to " + task(request.kind()),
-                  RoleOperations.requested(engine.engine(), request));
+      Report report;
+      boolean locked = false;
+      if (request.kind() == WorkRequest.Kind.CONFIGURE) {
+        report = config.orElseThrow(WorkRequestWorker::withoutStore).tryCandidate(request);
+      } else {
+        OperationRun.TaskResult ran =
+            engine.attemptBecause(
+                "a command has asked to " + task(request.kind()),
+                RoleOperations.requested(engine.engine(), request));
+        report = ran.report();
+        locked = ran.lockHolder().isPresent();
+      }
       report.notes().forEach(note -> log.info(SUBJECT + ": " + note));
-      answer = request.answeredBy(report);
+      answer = locked ? request.answeredAsBusy(report.message()) : request.answeredBy(report);
       if (report.outcome() == Outcome.INTERRUPTED && request.isQuestion()) {
         answer = request.renewed(false, time.now());
       } else if (report.outcome() != Outcome.DONE) {

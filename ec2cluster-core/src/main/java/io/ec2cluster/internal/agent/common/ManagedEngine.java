@@ -103,10 +103,14 @@ public record ManagedEngine(
 
   /** Like {@link #run(Change)}, with an entry in the cluster's history. */
   public Report runBecause(String cause, Change<NoSettings> change) {
-    OperationRun run = runs.apply(change.id());
-    Report report = run.change(change, new NoSettings(), false);
-    new HistoryRecorder(module, run.context()).addAction(report, cause);
-    return report;
+    return attemptBecause(cause, change).report();
+  }
+
+  /** The same, and tells whether another operation was in the way. */
+  public OperationRun.TaskResult attemptBecause(String cause, Change<NoSettings> change) {
+    OperationRun.TaskResult ran = runs.apply(change.id()).attempt(change, new NoSettings());
+    new HistoryRecorder(module, ran.context()).addAction(ran.report(), cause);
+    return ran;
   }
 
   /** Like {@link #run(Change, Record)}, for a periodic task, which commands wait longer for. */

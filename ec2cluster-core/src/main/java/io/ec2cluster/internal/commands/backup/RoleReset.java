@@ -1,7 +1,6 @@
 package io.ec2cluster.internal.commands.backup;
 
-import io.ec2cluster.EnvironmentException;
-import io.ec2cluster.Outcome;
+import io.ec2cluster.internal.plan.NestedPlan;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
 import io.ec2cluster.internal.commands.role.RoleOperations;
@@ -90,12 +89,7 @@ public final class RoleReset {
   /** Runs {@code init}, and fails unless this node has the role afterwards. */
   public static void init(RoleEngine engine, OperationContext context) throws InterruptedException {
     Report report = context.run(RoleOperations.init(engine, context, InitOptions.defaults()));
-    if (report.outcome() == Outcome.INTERRUPTED) {
-      throw new InterruptedException();
-    }
-    if (report.outcome() != Outcome.DONE) {
-      throw new EnvironmentException(report.message());
-    }
+    NestedPlan.require(report);
     if (!report.role().equals(Optional.of(Role.PRIMARY.label()))) {
       throw new RefusedException(
           "another node has become the primary meanwhile: see 'ec2cluster status'");

@@ -115,7 +115,7 @@ public final class RequestedWork {
       // The way back is also taken while no primary is published.
       return MajorVersions.of(engine)
           .orElseThrow()
-          .requested(context, request.successor().orElse(""));
+          .requested(context, request.argument().orElse(""));
     }
     RoleRecord record = NodeRestart.published(context);
     boolean primary = record.isOwnedBy(request.member());
@@ -150,7 +150,7 @@ public final class RequestedWork {
       case HANDOVER ->
           handover.apply(
               new HandoverOptions(
-                  request.successor(),
+                  request.argument(),
                   HandoverOptions.plain().deadline(),
                   false,
                   request.acceptsLoss()));

@@ -1,5 +1,7 @@
 package io.ec2cluster.internal.health.members;
 
+import static java.util.Map.entry;
+
 import com.google.common.base.Ascii;
 import com.google.common.base.Enums;
 import io.ec2cluster.Outcome;
@@ -18,10 +20,11 @@ import java.util.Optional;
  * @param id distinguishes it from other requests
  * @param member the instance id of the node that is to carry it out
  * @param epoch that of the role record; the request is refused in any other
- * @param successor the instance that a handover is to go to; empty for the most advanced
+ * @param argument what its {@link Kind} needs to know
  * @param acceptsLoss whether the command was given {@code --accept-data-loss}
  * @param expires until when it may be taken; the agent extends this while it works
  * @param outcome present once it is answered
+ * @param busy whether the answer is a refusal because another operation had the node's lock
  * @param message the answer's text
  */
 public record WorkRequest(
@@ -29,16 +32,20 @@ public record WorkRequest(
     Kind kind,
     String member,
     long epoch,
-    Optional<String> successor,
+    Optional<String> argument,
     boolean acceptsLoss,
     Instant expires,
     boolean taken,
     Optional<Outcome> outcome,
+    boolean busy,
     String message) {
   /** Longer than agents take to poll without being woken. */
   static final Duration LIFE = Duration.ofMinutes(1);
 
   private static final int LONGEST_MESSAGE = 4000;
+
+  /** The argument's stored name, which earlier versions read. */
+  private static final String ARGUMENT = "successor";
 
   /** All that can be requested. */
   public enum Kind {
@@ -49,10 +56,11 @@ public record WorkRequest(
     RELOAD,
     RESTART,
     RESTART_PENDING,
+    /** The argument is the successor's instance id. Without one it is the most advanced replica. */
     HANDOVER,
     /** Reload with the version that the store of the cluster's configuration is rolling out. */
     CONFIGURE,
-    /** A part of a major upgrade. The request has its order in the place of a successor. */
+    /** A part of a major upgrade. The argument is the engine's order. */
     UPGRADE
   }
 
@@ -73,18 +81,19 @@ public record WorkRequest(
         kind,
         member,
         epoch,
-        successor,
+        argument,
         acceptsLoss,
         now.plus(LIFE),
         isTaken,
         Optional.empty(),
+        false,
         "");
   }
 
   /** The same request for something else. */
   public WorkRequest as(Kind other) {
     return new WorkRequest(
-        id, other, member, epoch, successor, acceptsLoss, expires, taken, outcome, message);
+        id, other, member, epoch, argument, acceptsLoss, expires, taken, outcome, busy, message);
   }
 
   /** The answer to a change that is done has text only if a step of it was not: the notes. */
@@ -97,43 +106,44 @@ public record WorkRequest(
     return answered(Outcome.DONE, whole ? "" : String.join("\n", report.notes()));
   }
 
+  /** The answer if another operation has the node's lock. */
+  public WorkRequest answeredAsBusy(String text) {
+    return answered(Outcome.REFUSED, true, text);
+  }
+
   public WorkRequest answered(Outcome result, String text) {
+    return answered(result, false, text);
+  }
+
+  private WorkRequest answered(Outcome result, boolean isBusy, String text) {
     return new WorkRequest(
         id,
         kind,
         member,
         epoch,
-        successor,
+        argument,
         acceptsLoss,
         expires,
         taken,
         Optional.of(result),
+        isBusy,
         isQuestion() ? text : Ascii.truncate(text, LONGEST_MESSAGE, "..."));
   }
 
   String text() {
     return QueryString.text(
-        Map.of(
-            "id",
-            id,
-            "kind",
-            kind.name(),
-            "member",
-            member,
-            "epoch",
-            Long.toString(epoch),
-            "successor",
-            successor.orElse(""),
-            "accepts-loss",
-            Boolean.toString(acceptsLoss),
-            "expires",
-            Long.toString(expires.toEpochMilli()),
-            "taken",
-            Boolean.toString(taken),
-            "outcome",
-            outcome.map(Outcome::name).orElse(""),
-            "message",
-            message));
+        Map.ofEntries(
+            entry("id", id),
+            entry("kind", kind.name()),
+            entry("member", member),
+            entry("epoch", Long.toString(epoch)),
+            entry(ARGUMENT, argument.orElse("")),
+            entry("accepts-loss", Boolean.toString(acceptsLoss)),
+            entry("expires", Long.toString(expires.toEpochMilli())),
+            entry("taken", Boolean.toString(taken)),
+            entry("outcome", outcome.map(Outcome::name).orElse("")),
+            entry("busy", Boolean.toString(busy)),
+            entry("message", message)));
   }
 
   /** Empty unless it is of a kind that this version knows. */
@@ -147,11 +157,12 @@ public record WorkRequest(
                 kind,
                 fields.getOrDefault("member", ""),
                 QueryString.number(fields, "epoch"),
-                Optional.ofNullable(fields.get("successor")).filter(id -> !id.isEmpty()),
+                Optional.ofNullable(fields.get(ARGUMENT)).filter(given -> !given.isEmpty()),
                 Boolean.parseBoolean(fields.get("accepts-loss")),
                 Instant.ofEpochMilli(QueryString.number(fields, "expires")),
                 Boolean.parseBoolean(fields.get("taken")),
                 Enums.getIfPresent(Outcome.class, fields.getOrDefault("outcome", "")).toJavaUtil(),
+                Boolean.parseBoolean(fields.get("busy")),
                 fields.getOrDefault("message", "")));
   }
 }

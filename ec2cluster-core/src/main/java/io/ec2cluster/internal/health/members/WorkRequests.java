@@ -115,7 +115,7 @@ public final class WorkRequests {
       WorkRequest.Kind kind,
       Member member,
       long epoch,
-      Optional<String> successor,
+      Optional<String> argument,
       StepContext step)
       throws InterruptedException {
     return ask(
@@ -123,7 +123,7 @@ public final class WorkRequests {
         kind,
         member.instanceId(),
         epoch,
-        successor,
+        argument,
         step,
         step::progress);
   }
@@ -164,7 +164,7 @@ public final class WorkRequests {
       WorkRequest.Kind kind,
       String member,
       long epoch,
-      Optional<String> successor,
+      Optional<String> argument,
       StepContext step,
       Consumer<String> waiting)
       throws InterruptedException {
@@ -175,11 +175,12 @@ public final class WorkRequests {
             kind,
             member,
             epoch,
-            successor,
+            argument,
             acceptsLoss,
             step.time().now().plus(WorkRequest.LIFE),
             false,
             Optional.empty(),
+            false,
             "");
     try {
       if (!write(store, key, seen, request.text())) {

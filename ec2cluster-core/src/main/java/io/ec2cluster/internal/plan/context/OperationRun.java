@@ -91,6 +91,11 @@ public final class OperationRun implements NodeContext.PlanExecution {
   /** Runs a change as a periodic task of the agent. */
   public <O extends Record> TaskResult task(Change<O> change, O options) {
     isTask = true;
+    return attempt(change, options);
+  }
+
+  /** Like {@link #change}, and tells whether another operation was in the way. */
+  public <O extends Record> TaskResult attempt(Change<O> change, O options) {
     Report report = change(change, options, false);
     return new TaskResult(report, lockHolder, context);
   }

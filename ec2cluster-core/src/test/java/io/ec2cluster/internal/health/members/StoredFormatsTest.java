@@ -28,6 +28,14 @@ class StoredFormatsTest {
   }
 
   @Test
+  void aBusyNodeAnswersWithARefusalThatEarlierVersionsRead() {
+    String answer = WorkRequest.parse(STORED).orElseThrow().answeredAsBusy("wait").text();
+
+    assertThat(answer).contains("outcome=REFUSED", "successor=i-2");
+    assertThat(WorkRequest.parse(answer).orElseThrow().busy()).isTrue();
+  }
+
+  @Test
   void whatIsNotOnTheListIsNoRequest() {
     assertThat(WorkRequest.parse(STORED.replace("HANDOVER", "reboot"))).isEmpty();
     assertThat(WorkRequest.parse("kind=%zz&&==")).isEmpty();

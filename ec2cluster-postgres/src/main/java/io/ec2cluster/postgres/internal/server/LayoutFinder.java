@@ -38,17 +38,8 @@ public final class LayoutFinder {
     this.commands = commands;
   }
 
-  /** For a node that has seen no upgrade. */
-  public PostgresLayout find() throws InterruptedException {
-    return find(Optional.empty());
-  }
-
   /** With the {@link NotedPrograms} of a node. */
   public PostgresLayout find(Path stateDirectory) throws InterruptedException {
-    return find(Optional.of(stateDirectory));
-  }
-
-  private PostgresLayout find(Optional<Path> stateDirectory) throws InterruptedException {
     List<DebianCluster> clusters = DebianCluster.all(machine);
     Supplier<List<RpmUnit>> units = Suppliers.memoize(() -> RpmUnit.all(machine));
     Place place = dataDirectory(clusters, units);
@@ -68,8 +59,8 @@ public final class LayoutFinder {
         unit.flatMap(RpmUnit::binDirectory)
             .filter(folder -> Files.isExecutable(folder.resolve("postgres")));
     Path bin =
-        stateDirectory
-            .flatMap(state -> new NotedPrograms(state, data, settings).inUse(wanted))
+        new NotedPrograms(stateDirectory, data, settings)
+            .inUse(wanted)
             .or(settings::binDirectory)
             .or(() -> ofUnit)
             .orElseGet(() -> ProgramSearch.binDirectory(machine, wanted, data));

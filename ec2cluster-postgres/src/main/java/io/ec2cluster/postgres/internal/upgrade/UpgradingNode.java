@@ -1,5 +1,7 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
+import io.ec2cluster.Outcome;
+import io.ec2cluster.internal.plan.NestedPlan;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -145,7 +147,7 @@ final class UpgradingNode {
                   0,
                   Optional.of(order.text()),
                   quiet);
-    } while (answer.message().startsWith("another operation on") && !limit.isOver());
+    } while (answer.busy() && !limit.isOver());
     WorkRequests.require(answer);
   }
 
@@ -164,12 +166,10 @@ final class UpgradingNode {
   /** Runs a plan that could not be made before the steps ahead of it had run. */
   void run(Plan plan) throws InterruptedException {
     Report report = context.run(plan);
-    switch (report.outcome()) {
-      case DONE -> {}
-      case INTERRUPTED -> throw new InterruptedException();
-      case REFUSED -> throw new RefusedException(report.message());
-      default -> throw new EnvironmentException(report.message());
+    if (report.outcome() == Outcome.REFUSED) {
+      throw new RefusedException(report.message());
     }
+    NestedPlan.require(report);
   }
 
   NodeLock lockCommand() {
