@@ -27,6 +27,15 @@ import org.junit.jupiter.api.Timeout;
 class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
   private static final String[] ALONE = {"--to", NEW, "--way-back", "none"};
 
+  /** ANALYZE does not have the search path that the function relies on. */
+  private static final String UNANALYSABLE =
+      """
+      CREATE FUNCTION plain(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1';
+      CREATE FUNCTION calling(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN plain($1); END';
+      CREATE TABLE odd AS SELECT 1 AS x; CREATE INDEX ON odd (calling(x));
+      CREATE TABLE later AS SELECT 1 AS x
+      """;
+
   MajorUpgradeFaultsIT() throws IOException {}
 
   @Test
@@ -57,7 +66,15 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
         first,
         "DROP TABLE odd; CREATE EXTENSION citext; UPDATE pg_extension SET extname = 'rare' WHERE extname = 'citext'");
     assertRefused(3, "lacks the extensions [rare]", "--to", NEW);
-    nodes.sql(first, "DROP EXTENSION rare");
+    nodes.sql(first, "DROP EXTENSION rare; CREATE VIEW saving AS SELECT pg_is_in_backup()");
+    assertRefused(3, "Name: saving; Type: VIEW", "--to", NEW);
+    // The two versions were built with different releases of ICU.
+    nodes.sql(first, "DROP VIEW saving; CREATE TABLE odd (x text COLLATE \"sv-x-icu\" UNIQUE)");
+    assertRefused(3, "the collation version of ICU is", "--to", NEW);
+    nodes.sql(first, "DROP TABLE odd");
+    if (System.getProperty("user.name").equals("root")) {
+      assertRefused(2, "belong to root", "--to", NEW, "--bin-directory", first.data().toString());
+    }
     upgrade(first, "--to", NEW, "--dry-run").expect(0);
     nodes.stop(third);
     assertRefused(3, "on i-13: expected a running replica", "--to", NEW);
@@ -81,6 +98,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     nodes.sql(first, "CREATE TABLESPACE space LOCATION '" + space + "'");
     nodes.sql(first, "ALTER TABLE kept SET TABLESPACE space");
     nodes.sql(first, "ALTER SYSTEM SET work_mem = '7MB'");
+    nodes.sql(first, UNANALYSABLE);
     List<String> steps = upgrade(first, ObjectArrays.concat(ALONE, "--dry-run")).expect(0).steps();
 
     for (String step :
@@ -95,11 +113,13 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     assertThat(nodes.sql(first, VERSION)).as("after Ctrl-C").isEqualTo(OLD);
     duringPgUpgrade(ProcessHandle::destroyForcibly);
     assertThat(nodes.init(first).expect(3).text("message")).contains("with --undo");
-    upgrade(first, ALONE).expect(0);
+    assertThat(upgrade(first, ALONE).expect(0).output()).contains("ANALYZE has failed");
     upgrade(first, ALONE).expect(0);
 
     assertThat(nodes.sql(first, VERSION) + " " + nodes.sql(first, ROWS)).isEqualTo(NEW + " 1");
     assertThat(nodes.sql(first, "SHOW work_mem")).isEqualTo("7MB");
+    assertThat(nodes.sql(first, "SELECT tablename FROM pg_stats WHERE schemaname = 'public'"))
+        .contains("kept", "later");
     assertThat(space.toFile().list()).singleElement().asString().startsWith("PG_" + NEW);
     assertThat(BackedUpNodes.beside(first, "upgrade")).isEmpty();
   }

@@ -3,10 +3,10 @@ package io.ec2cluster.internal.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ec2cluster.spi.OperationContext;
-import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.internal.health.members.MemberFacts;
+import io.ec2cluster.internal.plan.NodeLock;
+import io.ec2cluster.spi.OperationContext;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

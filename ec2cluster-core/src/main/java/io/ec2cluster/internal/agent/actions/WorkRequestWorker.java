@@ -1,6 +1,5 @@
 package io.ec2cluster.internal.agent.actions;
 
-import io.ec2cluster.internal.plan.context.OperationRun;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.EnvironmentException;
@@ -18,6 +17,7 @@ import io.ec2cluster.internal.health.members.MemberFacts;
 import io.ec2cluster.internal.health.members.WorkRequest;
 import io.ec2cluster.internal.health.members.WorkRequests;
 import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.plan.context.OperationRun;
 import io.ec2cluster.internal.primary.failover.Deadline;
 import io.ec2cluster.internal.primary.steps.StopNote;
 import io.ec2cluster.spi.OperationContext;

@@ -1,9 +1,9 @@
 package io.ec2cluster.internal.commands.backup;
 
-import io.ec2cluster.internal.plan.NestedPlan;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
 import io.ec2cluster.internal.commands.role.RoleOperations;
+import io.ec2cluster.internal.plan.NestedPlan;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.election.RoleTransfer;

@@ -41,7 +41,12 @@ public record DebianCluster(
 
   /** The cluster's instance of the package's unit template. */
   public String unit() {
-    return "postgresql@" + version + "-" + name + ".service";
+    return unit(version);
+  }
+
+  /** The same once the cluster has another version. */
+  public String unit(int major) {
+    return "postgresql@" + major + "-" + name + ".service";
   }
 
   /** The file that says whether the cluster starts at boot, with or without systemd. */

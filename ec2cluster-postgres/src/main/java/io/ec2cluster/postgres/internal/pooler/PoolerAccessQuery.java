@@ -112,7 +112,9 @@ final class PoolerAccessQuery {
           || (SELECT string_agg(concat(E'\\n', oid, ' ', textsend(rolname::text)), '') FROM pg_authid)
       """;
 
-  private static final int FIRST_WITH_PATTERNS = 16;
+  /** The primary is asked, because its version may change while the agent runs. */
+  private static final String HAS_PATTERNS = "current_setting('server_version_num')::int >= 160000";
+
   private static final Splitter LINES = Splitter.on('\n').omitEmptyStrings();
   private static final Splitter FIELDS = Splitter.on('\t');
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
@@ -179,9 +181,7 @@ final class PoolerAccessQuery {
     List<String> row =
         primary.tryRow(
             ACCESS.formatted(
-                literal(rules),
-                SqlQuoting.array(server.login().roles()),
-                server.layout().version() >= FIRST_WITH_PATTERNS));
+                literal(rules), SqlQuoting.array(server.login().roles()), HAS_PATTERNS));
     return new PoolerAccess(
         LINES
             .splitToStream(row.get(0))

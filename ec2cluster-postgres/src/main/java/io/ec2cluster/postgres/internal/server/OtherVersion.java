@@ -5,6 +5,7 @@ import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.host.UserRights;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
+import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,14 @@ public record OtherVersion(Server node) {
   /** Debian takes a cluster's version from the name of this folder (pg_lsclusters(1)). */
   private static final String MOVE =
       "mkdir -p \"${2%/*}\" && mv -T \"$1\" \"$2\" && sync -f \"$2\"";
+
+  /** The second folder is that of {@code systemctl set-property}. */
+  private static final String COPY_DROP_INS =
+      """
+      for units in "$0"/system "$0"/system.control; do
+        [ ! -d "$units/$1.d" ] || { cp -aT "$units/$1.d" "$units/$2.d" && sync -f "$units"; } || exit
+      done
+      """;
 
   /** The node as it is, but with the programs that it has of a version. */
   public Server find(int version) throws InterruptedException {
@@ -102,6 +111,9 @@ public record OtherVersion(Server node) {
   private void moveDebianCluster(DebianCluster cluster, int version) throws InterruptedException {
     Path place = debianPlace(cluster, version);
     if (!place.equals(cluster.configDirectory())) {
+      // First, so that no boot finds the new unit without its guard. The user's limits follow too.
+      String units = node.machine().at("/etc/systemd").toString();
+      forSystemd("/bin/sh", "-c", COPY_DROP_INS, units, cluster.unit(), cluster.unit(version));
       List<String> move =
           List.of(
               "/bin/sh", "-c", MOVE, "sh", cluster.configDirectory().toString(), place.toString());
@@ -123,6 +135,13 @@ public record OtherVersion(Server node) {
                         + name
                         + "')",
                     Integer.toString(version)));
+    forSystemd("systemctl", "daemon-reload");
+  }
+
+  private void forSystemd(String... words) throws InterruptedException {
+    if (node.machine().systemdRuns() && node.machine().privileged()) {
+      node.programs().require(Command.of(List.of(words)), "changing the server's unit");
+    }
   }
 
   /** Where Debian looks for the settings of a cluster once it has this version. */

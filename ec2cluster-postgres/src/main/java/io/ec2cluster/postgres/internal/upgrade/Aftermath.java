@@ -6,7 +6,10 @@ import io.ec2cluster.internal.commands.backup.BackupOperations;
 import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.server.EveryDatabase;
+import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Command;
+import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
@@ -22,7 +25,19 @@ record Aftermath(UpgradingNode node) {
   /**
    * Takes a moment for each table, like the first stage of {@code vacuumdb --analyze-in-stages}.
    */
-  private static final String ROUGH = "SET default_statistics_target = 1; ANALYZE;\n";
+  private static final String ROUGH = "SET default_statistics_target = 1;\n";
+
+  /**
+   * One table that fails must not stop the others, or the upgrade. A function in an index is enough
+   * for that, if it relies on the search path.
+   */
+  private static final String EACH_TABLE =
+      """
+      \\set ON_ERROR_STOP off
+      SELECT format('ANALYZE %s', oid::regclass) FROM pg_class
+      WHERE relkind IN ('r', 'm', 'p') AND relpersistence <> 't' ORDER BY relkind = 'p' \\gexec
+      \\set ON_ERROR_STOP on
+      """;
 
   /** From this version on pg_upgrade keeps all statistics but the extended ones. */
   private static final int KEEPS_STATISTICS = 18;
@@ -42,7 +57,7 @@ record Aftermath(UpgradingNode node) {
             Step.named("copy to the replicas")
                 .description("Give each replica but the way back this version, and a fresh copy")
                 .action(step -> askAll(Order.Task.FOLLOW, step)))
-        .step(analysing("gather full statistics", "ANALYZE;\n"))
+        .step(analysing("gather full statistics", ""))
         .step(
             Step.named("take a backup")
                 .description("Back this version up, unless the agent has done that")
@@ -71,18 +86,37 @@ record Aftermath(UpgradingNode node) {
   }
 
   /** Only an unfinished upgrade has a workspace. The way back has kept its statistics. */
-  private Step analysing(String name, String script) {
+  private Step analysing(String name, String preamble) {
     return Step.named(name)
         .description("Run ANALYZE in every database")
         .action(step -> {
           Server server = node.server();
-          boolean kept = script.equals(ROUGH) && server.layout().version() >= KEEPS_STATISTICS;
+          boolean kept = preamble.equals(ROUGH) && server.layout().version() >= KEEPS_STATISTICS;
           if (new Workspace(server).exists() && !kept) {
-            server
-                .sql(server.settings().cloneTimeout())
-                .administerIn(ServerConnection.DATABASE, EveryDatabase.script(server, script));
+            analyse(server, preamble + EACH_TABLE, step);
           }
         });
+  }
+
+  private static void analyse(Server server, String script, StepContext step)
+      throws InterruptedException {
+    LocalSql sql = server.sql(server.settings().cloneTimeout());
+    Command psql =
+        sql.client(
+                "psql",
+                ServerConnection.DATABASE,
+                List.of("-q", "--echo-errors", "--set=VERBOSITY=terse"))
+            .withEnvironment(
+                sql.options()
+                    .with("synchronous_commit", "local")
+                    .with("client_min_messages", "error")
+                    .environment())
+            .withInput(EveryDatabase.script(server, script));
+    CommandResult result = server.programs().require(psql, "gathering statistics");
+    if (!result.errors().isBlank()) {
+      step.notDone(
+          "ANALYZE has failed for at least one table: " + result.lastWords(2).replace('\n', ' '));
+    }
   }
 
   private void end(StepContext step) throws InterruptedException {

@@ -38,7 +38,7 @@ record PgUpgrade(Server old, Server next, Path folder) {
       """;
 
   private static final int CHECKSUMS_BY_DEFAULT = 18;
-  private static final Duration TIMEOUT = Duration.ofDays(1);
+  static final Duration TIMEOUT = Duration.ofDays(1);
 
   /** pg_upgrade names the culprits only in its files. */
   private static final String REPORTS =
@@ -91,18 +91,24 @@ record PgUpgrade(Server old, Server next, Path folder) {
     Map<String, String> values = new LinkedHashMap<>(server.config().userValues());
     values.putAll(server.inUse().configured());
     values.putAll(more);
-    values.keySet().removeAll(Set.of("data_directory", "external_pid_file"));
+    // Before 17.6, a server of pg_upgrade does not start if its file limits the slots.
+    values
+        .keySet()
+        .removeAll(Set.of("data_directory", "external_pid_file", "max_slot_wal_keep_size"));
     return values.entrySet().stream()
         .map(one -> ConfFile.line(one.getKey(), one.getValue()))
         .collect(Collectors.joining());
   }
 
+  /** For a server that must find room beside the running one. */
+  Settings smallSettings() {
+    return settings(Map.of("shared_buffers", "16MB", "huge_pages", "off"));
+  }
+
   /** Checks the running server, and changes nothing in it. */
   void check() throws InterruptedException {
-    // A second server must find room beside it.
-    Settings small = settings(Map.of("shared_buffers", "16MB", "huge_pages", "off"));
     Optional<String> failure =
-        run(old.data().path(), small, "--check", "--old-port=" + old.layout().port());
+        run(old.data().path(), smallSettings(), "--check", "--old-port=" + old.layout().port());
     if (failure.isPresent()) {
       throw new RefusedException("pg_upgrade --check objects: " + failure.get());
     }
@@ -120,17 +126,7 @@ record PgUpgrade(Server old, Server next, Path folder) {
   /** Returns why it has failed. */
   private Optional<String> run(Path oldData, Settings settings, String... more)
       throws InterruptedException {
-    // pg_upgrade hands the options to a shell, and this folder's name needs no quotes.
     try (TemporaryFolder temporary = new TemporaryFolder(old)) {
-      Path place = temporary.path();
-      old.files().write(place.resolve("old"), settings.ofOld());
-      old.files().write(place.resolve("new"), settings.ofNew());
-      old.files().write(place.resolve("hba"), "local all all peer\n");
-      old.files().write(place.resolve("ident"), "");
-      // These win over ALTER SYSTEM. With an empty command, WAL stays marked for the archive.
-      String options =
-          "--hba_file=%1$s/hba --ident_file=%1$s/ident --archive_command= --ssl=off --logging_collector=off --log_destination=stderr --synchronous_standby_names= --config-file=%1$s/"
-              .formatted(place);
       List<String> arguments =
           Lists.newArrayList(
               "--link",
@@ -138,24 +134,40 @@ record PgUpgrade(Server old, Server next, Path folder) {
               "--new-bindir=" + next.layout().binDirectory(),
               "--old-datadir=" + oldData,
               "--new-datadir=" + newData(),
-              "--old-options=" + options + "old",
-              "--new-options=" + options + "new",
-              "--socketdir=" + place);
+              "--old-options=" + serverOptions(temporary, "old", settings.ofOld()),
+              "--new-options=" + serverOptions(temporary, "new", settings.ofNew()),
+              "--socketdir=" + temporary.path());
       arguments.addAll(List.of(more));
       CommandResult result =
           next.programs()
               .run(
                   next.programs()
                       .command("pg_upgrade", arguments)
-                      // It dumps from the old server, and restores into the new one.
-                      .withEnvironment(
-                          SessionOptions.ofSuperuser(old.layout().version())
-                              .forDumps()
-                              .environment())
+                      .withEnvironment(sessions())
                       .in(folder)
                       .within(TIMEOUT));
       return result.succeeded() ? Optional.empty() : Optional.of(explained(result));
     }
+  }
+
+  /** The environment of a program that dumps from the old server, or restores into the new one. */
+  Map<String, String> sessions() {
+    return SessionOptions.ofSuperuser(old.layout().version()).forDumps().environment();
+  }
+
+  /**
+   * Writes a server's files, and returns its options for a shell. They win over ALTER SYSTEM. With
+   * an empty command, WAL stays marked for the archive. An extension's worker could change data, or
+   * keep a database from being made anew.
+   */
+  String serverOptions(TemporaryFolder temporary, String name, String settings) {
+    // This folder's name needs no quotes.
+    Path place = temporary.path();
+    old.files().write(place.resolve(name), settings);
+    old.files().write(place.resolve("hba"), "local all all peer\n");
+    old.files().write(place.resolve("ident"), "");
+    return "--config-file=%1$s/%2$s --hba_file=%1$s/hba --ident_file=%1$s/ident --archive_command= --ssl=off --logging_collector=off --log_destination=stderr --synchronous_standby_names= --max_worker_processes=0"
+        .formatted(place, name);
   }
 
   private String explained(CommandResult failed) throws InterruptedException {

@@ -10,10 +10,12 @@ import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.format.ConfTree;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.server.EveryDatabase;
+import io.ec2cluster.postgres.internal.server.IndexCollations;
 import io.ec2cluster.postgres.internal.server.OtherVersion;
 import io.ec2cluster.postgres.internal.server.Platform;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerSettingsDryRun;
+import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.StepContext;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -45,19 +48,26 @@ record Preconditions(Server old, Server next) {
 
   private static final String EXTENSIONS = "SELECT extname FROM pg_extension;\n";
 
+  /** As a server in single-user mode prints it. */
+  private static final Pattern VALUE = Pattern.compile("1: \\w++ = \"([^\"]*+)\"");
+
   void require(StepContext step) throws InterruptedException {
     step.progress("checking " + old.instanceId());
     requireLayout();
     requireRoom();
     ServerSettingsDryRun.require(next);
-    requireSameOrder();
     deleteTrials();
     PgUpgrade trial = new PgUpgrade(old, next, old.files().sibling(old.data().path(), TRIAL));
     try {
       trial.initdb();
+      requireSameOrder(trial);
       requireExtensions(trial);
       requireBackups(trial);
       trial.check();
+      if (old.data().preparedRole() == Role.PRIMARY) {
+        step.progress("trying the schema with PostgreSQL " + next.layout().version());
+        new SchemaTrial(trial).require();
+      }
     } finally {
       boolean interrupted = Thread.interrupted();
       deleteTrials();
@@ -146,14 +156,14 @@ record Preconditions(Server old, Server next) {
   }
 
   /** The indexes are taken over as they are. */
-  private void requireSameOrder() throws InterruptedException {
-    Platform now =
-        Platform.parse(
-            old.sql()
-                .row(Platform.question(old.layout().version()) + ";")
-                .map(List::getFirst)
-                .orElse(""));
+  private void requireSameOrder(PgUpgrade trial) throws InterruptedException {
+    Platform now = platform(Platform.question(old.layout().version()));
     Optional<String> difference = now.on(next).differenceFrom(now);
+    if (difference.isEmpty()) {
+      Platform libraries = Platform.parse(askEmpty(trial, IndexCollations.LIBRARIES).getFirst());
+      difference =
+          new IndexCollations(old).difference(libraries, platform(IndexCollations.LIBRARIES));
+    }
     if (difference.isPresent()) {
       throw new RefusedException(
           "with the new programs %s, so queries could miss rows: use programs that were built for this system, or 'ec2cluster migrate'"
@@ -161,17 +171,32 @@ record Preconditions(Server old, Server next) {
     }
   }
 
-  /** pg_upgrade asks only for libraries, and an extension may have none. */
-  private void requireExtensions(PgUpgrade trial) throws InterruptedException {
+  private Platform platform(String question) throws InterruptedException {
+    return Platform.parse(old.sql().row(question + ";").map(List::getFirst).orElse(""));
+  }
+
+  /** The only column of a query on the empty data of the new version. */
+  private List<String> askEmpty(PgUpgrade trial, String query) throws InterruptedException {
     Command single =
         next.programs()
             .command(
                 "postgres",
-                List.of("--single", "-F", "-D", trial.newData().toString(), "template1"))
-            .withInput("SELECT name FROM pg_available_extensions\n");
-    String available = next.programs().require(single, "listing the extensions").output();
+                List.of(
+                    "--single",
+                    "-F",
+                    "-D",
+                    trial.newData().toString(),
+                    "--exit_on_error=on",
+                    "template1"))
+            .withInput(query.replace('\n', ' ') + "\n");
+    String output = next.programs().require(single, "asking the new programs").output();
+    return VALUE.matcher(output).results().map(found -> found.group(1)).toList();
+  }
+
+  /** pg_upgrade asks only for libraries, and an extension may have none. */
+  private void requireExtensions(PgUpgrade trial) throws InterruptedException {
     Set<String> missing = new TreeSet<>(inEveryDatabase(EXTENSIONS));
-    missing.removeIf(name -> available.contains("name = \"" + name + '"'));
+    askEmpty(trial, "SELECT name FROM pg_available_extensions").forEach(missing::remove);
     if (!missing.isEmpty()) {
       throw new RefusedException(
           "PostgreSQL %d in %s lacks the extensions %s: install them for that version, or drop them"

@@ -1,15 +1,15 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
-import io.ec2cluster.Outcome;
-import io.ec2cluster.internal.plan.NestedPlan;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
 import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.health.members.WorkRequest;
 import io.ec2cluster.internal.health.members.WorkRequests;
 import io.ec2cluster.internal.os.threads.TimeLimit;
+import io.ec2cluster.internal.plan.NestedPlan;
 import io.ec2cluster.internal.plan.NestedStepContext;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.primary.election.Candidate;
