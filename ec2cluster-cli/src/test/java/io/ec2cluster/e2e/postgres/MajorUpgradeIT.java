@@ -64,6 +64,7 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
     assertThat(nodes.startWithText(second, "node", "major-version").await().output())
         .isEqualTo(NEW + "\n");
     assertThat(nodes.isRunning(third)).isFalse();
+    nodes.run(third, "lease", "check", "--start").expect(10);
     assertThat(nodes.status(first).output())
         .contains("replica-kept", "i-13 stays stopped as the way back", "--finish")
         .doesNotContain("server-down");

@@ -3,6 +3,7 @@ package io.ec2cluster.internal.commands.lease;
 import io.ec2cluster.Ec2ClusterException;
 import io.ec2cluster.internal.health.status.RoleStoreAndDnsStatus;
 import io.ec2cluster.internal.health.status.StatusText;
+import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.os.state.StartPermit;
 import io.ec2cluster.internal.primary.admission.AdmissionFacts;
 import io.ec2cluster.internal.primary.admission.PrimaryAdmission;
@@ -12,6 +13,7 @@ import io.ec2cluster.internal.primary.admission.StartChecks;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.steps.ServerClaim;
 import io.ec2cluster.internal.store.record.DataVersions;
+import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.LeaseCheckReport;
 import io.ec2cluster.role.LeaseReport;
@@ -91,7 +93,15 @@ public final class LeaseQueries {
     }
   }
 
-  private static LeaseCheckReport replica(NodeData data) {
+  /** Any other replica starts without the record, which may be out of reach. */
+  private LeaseCheckReport replica(NodeData data) {
+    if (NodeFile.LEFT_BEHIND.of(context).exists()
+        && !RoleSteps.readRecord(context)
+            .flatMap(RoleRecord::dataIdentity)
+            .equals(data.identity())) {
+      return new LeaseCheckReport(
+          false, "the cluster has changed its major version, and this replica has not");
+    }
     return new LeaseCheckReport(
         true, "the server would start as a replica (" + data.description() + ")");
   }

@@ -38,6 +38,9 @@ public enum NodeFile {
   /** The epoch that the data comes from. Plans write it, and compare it with the last restore. */
   DATA_EPOCH,
 
+  /** Marks a replica that a major upgrade has stopped, so that its boot guard reads the record. */
+  LEFT_BEHIND,
+
   /**
    * The pool when this node last ran as the primary. Read before the node starts as the primary
    * again, and deleted when it becomes a replica.

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,6 +47,11 @@ record PgUpgrade(Server old, Server next, Path folder) {
       find . -name '*.txt' -exec head -n 20 {} +
       find . -name '*.log' -exec grep -hE 'ERROR|FATAL' {} + | grep -v 'lock file' | tail -n 3
       """;
+
+  /** Progress, and pointers to files that are about to be deleted. */
+  private static final Pattern NOISE =
+      Pattern.compile(
+          ".* ok|-+|Performing .*|Failure, exiting|\\*failure\\*|Consult the last .*|the probable cause .*|.*/pg_ctl\" .*|connection to server on socket .*|Is the server running .*|could not connect to .* the command:");
 
   Path newData() {
     return folder.resolve("new");
@@ -178,7 +184,7 @@ record PgUpgrade(Server old, Server next, Path folder) {
     return Stream.of(failed.output(), failed.errors(), reports)
         .flatMap(String::lines)
         .map(String::strip)
-        .filter(line -> !line.isEmpty() && !line.matches(".* ok|-+|Performing .*|Failure, exiting"))
+        .filter(line -> !line.isEmpty() && !NOISE.matcher(line).matches())
         .collect(Collectors.joining(" "));
   }
 

@@ -2,6 +2,8 @@ package io.ec2cluster.postgres.internal.upgrade;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
+import io.ec2cluster.internal.os.state.NodeFile;
+import io.ec2cluster.internal.os.state.StateFile;
 import io.ec2cluster.internal.plan.NestedStepContext;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.Leader;
@@ -78,12 +80,20 @@ final class ReplicaUpgrade {
 
   /** Keeps readers from data that no longer changes. */
   Plan retire() {
-    if (!differs
-        || !RolePhase.isPublishedBeside(record, node.self())
-        || !server.processes().any()) {
+    if (!differs || !RolePhase.isPublishedBeside(record, node.self())) {
       return Plan.empty();
     }
     Plan.Builder plan = Plan.builder();
+    StateFile mark = NodeFile.LEFT_BEHIND.of(context);
+    if (!mark.exists()) {
+      plan.step(
+          Step.named("mark the old data")
+              .description("Keep this version from starting at boot")
+              .action(step -> mark.write("")));
+    }
+    if (!server.processes().any()) {
+      return plan.build();
+    }
     ReaderPool.find(context, engine)
         .ifPresent(pool ->
             plan.step(
@@ -169,6 +179,7 @@ final class ReplicaUpgrade {
       data.makeRoom(RoleSteps.location(Leader.of(record)), true, step);
     }
     data.removeDiscarded();
+    NodeFile.LEFT_BEHIND.of(context).delete();
     new OtherVersion(server).switchTo(next);
     NestedStepContext.run(List.of(new BootGuardSteps(node.server()).step()), step);
     // With this note the agent goes on if the copy is cut off.

@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.upgrade;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.commands.role.RoleOperations;
+import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.Leader;
 import io.ec2cluster.internal.primary.steps.DataEpoch;
@@ -165,6 +166,7 @@ record WayBack(UpgradingNode node, RoleRecord record) {
     OperationContext context = node.context();
     RoleRecord now = node.record();
     new DataEpoch(context).write(now.restoreEpoch());
+    NodeFile.LEFT_BEHIND.of(context).delete();
     LocalEngine local = LocalEngine.of(context, node.engine());
     if (node.server().data().preparedRole() == Role.REPLICA) {
       node.run(
