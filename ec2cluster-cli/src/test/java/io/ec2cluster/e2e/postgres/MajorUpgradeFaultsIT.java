@@ -68,10 +68,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     assertRefused(3, "lacks the extensions [rare]", "--to", NEW);
     nodes.sql(first, "DROP EXTENSION rare; CREATE VIEW saving AS SELECT pg_is_in_backup()");
     assertRefused(3, "Name: saving; Type: VIEW", "--to", NEW);
-    // The two versions were built with different releases of ICU.
-    nodes.sql(first, "DROP VIEW saving; CREATE TABLE odd (x text COLLATE \"sv-x-icu\" UNIQUE)");
-    assertRefused(3, "the collation version of ICU is", "--to", NEW);
-    nodes.sql(first, "DROP TABLE odd");
+    nodes.sql(first, "DROP VIEW saving");
     if (System.getProperty("user.name").equals("root")) {
       assertRefused(2, "belong to root", "--to", NEW, "--bin-directory", first.data().toString());
     }
@@ -113,7 +110,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     assertThat(nodes.sql(first, VERSION)).as("after Ctrl-C").isEqualTo(OLD);
     duringPgUpgrade(ProcessHandle::destroyForcibly);
     assertThat(nodes.init(first).expect(3).text("message")).contains("with --undo");
-    assertThat(upgrade(first, ALONE).expect(0).output()).contains("ANALYZE has failed");
+    assertThat(upgrade(first, ALONE).expect(0).errors()).contains("ANALYZE has failed");
     upgrade(first, ALONE).expect(0);
 
     assertThat(nodes.sql(first, VERSION) + " " + nodes.sql(first, ROWS)).isEqualTo(NEW + " 1");

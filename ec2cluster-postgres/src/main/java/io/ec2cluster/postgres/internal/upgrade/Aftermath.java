@@ -102,10 +102,7 @@ record Aftermath(UpgradingNode node) {
       throws InterruptedException {
     LocalSql sql = server.sql(server.settings().cloneTimeout());
     Command psql =
-        sql.client(
-                "psql",
-                ServerConnection.DATABASE,
-                List.of("-q", "--echo-errors", "--set=VERBOSITY=terse"))
+        sql.client("psql", ServerConnection.DATABASE, List.of("-q", "--set=VERBOSITY=terse"))
             .withEnvironment(
                 sql.options()
                     .with("synchronous_commit", "local")
@@ -114,8 +111,7 @@ record Aftermath(UpgradingNode node) {
             .withInput(EveryDatabase.script(server, script));
     CommandResult result = server.programs().require(psql, "gathering statistics");
     if (!result.errors().isBlank()) {
-      step.notDone(
-          "ANALYZE has failed for at least one table: " + result.lastWords(2).replace('\n', ' '));
+      step.notDone("ANALYZE has failed for at least one table: " + result.lastWords(1));
     }
   }
 
