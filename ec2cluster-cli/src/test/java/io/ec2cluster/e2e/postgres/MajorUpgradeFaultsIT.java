@@ -72,6 +72,11 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     if (System.getProperty("user.name").equals("root")) {
       assertRefused(2, "belong to root", "--to", NEW, "--bin-directory", first.data().toString());
     }
+    Path mark =
+        nodes.folder().resolve("backups/archive/maindb/%s-1/ec2cluster.replaced".formatted(OLD));
+    Files.writeString(mark, "drdb\n");
+    assertRefused(3, "was replaced by its standby drdb", "--to", NEW);
+    Files.delete(mark);
     upgrade(first, "--to", NEW, "--dry-run").expect(0);
     nodes.stop(third);
     assertRefused(3, "on i-13: expected a running replica", "--to", NEW);
@@ -210,6 +215,8 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     assertThat(upgrade(first, options).expect(5).text("message"))
         .contains("\"feed\" has not consumed");
     assertThat(nodes.sql(first, VERSION)).isEqualTo(CondaPostgres.RECENT.version());
+    // The agent commits once when the replica is back, which the slot's reader has to get too.
+    awaitCandidates(first, 1);
     nodes.sql(first, "SELECT count(*) FROM pg_logical_slot_get_changes('feed', NULL, NULL)");
     String url =
         "jdbc:postgresql://%s:%d/postgres?user=writer&password=writer&preferQueryMode=simple"

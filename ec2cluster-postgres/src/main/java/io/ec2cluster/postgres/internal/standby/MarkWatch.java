@@ -43,7 +43,8 @@ final class MarkWatch {
     if (!program.isOn() || Files.notExists(program.folder()) || server.data().isEmpty()) {
       return Optional.empty();
     }
-    if (clientsWait && isYoungerThan(RECENT)) {
+    // pgBackRest reads nothing for upgraded data that has not started yet.
+    if ((clientsWait || Files.exists(server.data().upgradeFolder())) && isYoungerThan(RECENT)) {
       return objection(remembered());
     }
     try {

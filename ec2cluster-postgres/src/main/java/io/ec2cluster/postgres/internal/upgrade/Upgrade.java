@@ -10,6 +10,7 @@ import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.plan.context.RunTrace;
 import io.ec2cluster.internal.plan.hook.PhaseHooks;
 import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.failover.AgentClient;
 import io.ec2cluster.internal.primary.steps.DataEpoch;
@@ -126,6 +127,7 @@ final class Upgrade {
       throw new RefusedException(
           "expected a published primary that runs here: see 'ec2cluster status', or run 'ec2cluster init'");
     }
+    requireNotReplaced(false);
     if (new DataVersions(record).wayBack().isPresent()) {
       throw new RefusedException(
           "the last upgrade still has its way back: end it with '"
@@ -317,6 +319,16 @@ final class Upgrade {
     }
     if (context.backups().isPresent()) {
       context.backups().get().flush(step);
+    }
+    // The start of the new version relies on this look.
+    requireNotReplaced(true);
+  }
+
+  private void requireNotReplaced(boolean clientsWait) {
+    Optional<String> replaced =
+        Site.of(local.node()).flatMap(site -> site.whyReplaced(clientsWait));
+    if (replaced.isPresent()) {
+      throw new RefusedException(replaced.get());
     }
   }
 
