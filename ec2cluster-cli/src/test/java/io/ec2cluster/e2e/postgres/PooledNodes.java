@@ -161,21 +161,13 @@ final class PooledNodes implements AutoCloseable {
 
   /** A node's PgBouncer, while it runs. */
   Optional<ProcessHandle> pooler(Node node) {
-    try {
-      return ProcessHandle.of(
-              Long.parseLong(
-                  Files.readString(node.folder().resolve("data.pooler/pgbouncer.pid")).strip()))
-          .filter(process -> process.info().command().isPresent());
-    } catch (IOException | NumberFormatException notRunning) {
-      return Optional.empty();
-    }
+    return PostgresNodes.pooler(node.data());
   }
 
   @Override
   public void close() throws IOException {
     for (Node node : agents.keySet()) {
       agent(node).process().destroyForcibly().onExit().join();
-      pooler(node).ifPresent(ProcessHandle::destroyForcibly);
       for (Path log :
           List.of(agent(node).errors(), node.folder().resolve("data.pooler/pgbouncer.log"))) {
         System.out.println(Files.exists(log) ? Files.readString(log) : "");

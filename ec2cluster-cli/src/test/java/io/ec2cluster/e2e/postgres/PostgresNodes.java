@@ -541,8 +541,20 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
   @Override
   public void close() throws IOException {
     tool.close();
+    dataDirectories.forEach(data -> pooler(data).ifPresent(ProcessHandle::destroyForcibly));
     dataDirectories.forEach(data -> stop(data, "QUIT"));
     ServerFolder.delete(folder);
+  }
+
+  /** The PgBouncer beside a data directory, while it runs. */
+  static Optional<ProcessHandle> pooler(Path data) {
+    try {
+      return ProcessHandle.of(
+              Long.parseLong(Files.readString(Path.of(data + ".pooler", "pgbouncer.pid")).strip()))
+          .filter(process -> process.info().command().isPresent());
+    } catch (IOException | NumberFormatException notRunning) {
+      return Optional.empty();
+    }
   }
 
   /** Of the folder that the configuration names, else of the newest that is installed. */
