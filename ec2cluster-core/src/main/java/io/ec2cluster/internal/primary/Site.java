@@ -29,6 +29,11 @@ public interface Site {
     return of(node).filter(Site::isStandby).isPresent();
   }
 
+  /** {@link #whyReplaced(boolean)} for a node of any engine. */
+  static Optional<String> whyReplaced(EngineNode node, boolean clientsWait) {
+    return of(node).flatMap(site -> site.whyReplaced(clientsWait));
+  }
+
   /** What a mark means, and what to do. Its first line is for people. */
   static String replacedBy(String mark) {
     return "this cluster was replaced by its standby %s, so it must not take writes. To follow that one, set postgres.standby.from and run 'ec2cluster standby start'. If it is gone for good, 'ec2cluster standby detach --force' removes its mark"

@@ -325,8 +325,7 @@ final class Upgrade {
   }
 
   private void requireNotReplaced(boolean clientsWait) {
-    Optional<String> replaced =
-        Site.of(local.node()).flatMap(site -> site.whyReplaced(clientsWait));
+    Optional<String> replaced = Site.whyReplaced(local.node(), clientsWait);
     if (replaced.isPresent()) {
       throw new RefusedException(replaced.get());
     }
