@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(900)
 class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
   private static final String[] ALONE = {"--to", NEW, "--way-back", "none"};
+  private static final String REPLACED = "was replaced by its standby drdb";
 
   /** ANALYZE does not have the search path that the function relies on. */
   private static final String UNANALYSABLE =
@@ -72,10 +73,8 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     if (System.getProperty("user.name").equals("root")) {
       assertRefused(2, "belong to root", "--to", NEW, "--bin-directory", first.data().toString());
     }
-    Path mark =
-        nodes.folder().resolve("backups/archive/maindb/%s-1/ec2cluster.replaced".formatted(OLD));
-    Files.writeString(mark, "drdb\n");
-    assertRefused(3, "was replaced by its standby drdb", "--to", NEW);
+    Path mark = markAsReplaced();
+    assertRefused(3, REPLACED, "--to", NEW);
     Files.delete(mark);
     upgrade(first, "--to", NEW, "--dry-run").expect(0);
     nodes.stop(third);
@@ -85,6 +84,42 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     assertThat(List.of(first, second, third))
         .flatMap(node -> BackedUpNodes.beside(node, "upgrade"))
         .isEmpty();
+  }
+
+  private Path oldArchive() {
+    return nodes.folder().resolve("backups/archive/maindb/%s-1".formatted(OLD));
+  }
+
+  private Path markAsReplaced() throws IOException {
+    return Files.writeString(oldArchive().resolve("ec2cluster.replaced"), "drdb\n");
+  }
+
+  @Test
+  void aSiteThatIsReplacedDuringPgUpgradeKeepsItsVersionAndLaterItsOldBackupsExpire()
+      throws Exception {
+    useBackups();
+    start();
+    nodes.run(first, "backup", "now").expect(0);
+
+    ToolRun run = nodes.start(first, command(ALONE)).awaitOutput("done: release the role");
+    markAsReplaced();
+
+    assertThat(run.await().text("message")).contains(REPLACED);
+    assertThat(nodes.isRunning(first)).isFalse();
+    assertThat(versionOfFiles(first)).isEqualTo(OLD);
+
+    nodes.run(first, "standby", "detach", "--force").expect(0);
+    nodes.init(first).expect(0);
+    upgrade(first, ALONE).expect(0);
+    assertThat(oldArchive()).exists();
+    edit("backup: {", "backup: {every: 1s, keep: 1s, ");
+    // pgBackRest's own retention counts whole days, and is off once a backup is kept.
+    nodes.run(first, "backup", "now", "--keep").expect(0);
+    nodes.run(first, "backup", "now").expect(0);
+
+    assertThat(oldArchive()).doesNotExist();
+    nodes.run(first, "backup", "verify").expect(0);
+    assertThat(nodes.sql(first, VERSION) + " " + nodes.sql(first, ROWS)).isEqualTo(NEW + " 1");
   }
 
   private void assertRefused(int code, String why, String... options) {

@@ -29,9 +29,9 @@ public interface Site {
     return of(node).filter(Site::isStandby).isPresent();
   }
 
-  /** {@link #whyReplaced(boolean)} for a node of any engine. */
-  static Optional<String> whyReplaced(EngineNode node, boolean clientsWait) {
-    return of(node).flatMap(site -> site.whyReplaced(clientsWait));
+  /** {@link #whyReplaced(boolean)} by a fresh look, for a node of any engine. */
+  static Optional<String> whyReplaced(EngineNode node) {
+    return of(node).flatMap(site -> site.whyReplaced(false));
   }
 
   /** What a mark means, and what to do. Its first line is for people. */

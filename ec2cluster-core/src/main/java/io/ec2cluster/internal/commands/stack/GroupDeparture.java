@@ -65,7 +65,7 @@ public final class GroupDeparture {
     if (Site.isStandby(node)) {
       return new NodeQueryAnswer(AS_PRIMARY, "a standby's next node copies the source again");
     }
-    if (Site.whyReplaced(node, false).isPresent() && !isOwner()) {
+    if (Site.whyReplaced(node).isPresent() && !isOwner()) {
       return new NodeQueryAnswer(AS_PRIMARY, "a standby has replaced this cluster");
     }
     boolean deleted = options.capacity().equals(Optional.of(0));

@@ -43,8 +43,7 @@ final class MarkWatch {
     if (!program.isOn() || Files.notExists(program.folder()) || server.data().isEmpty()) {
       return Optional.empty();
     }
-    // pgBackRest reads nothing for upgraded data that has not started yet.
-    if ((clientsWait || Files.exists(server.data().upgradeFolder())) && isYoungerThan(RECENT)) {
+    if (clientsWait && isYoungerThan(RECENT)) {
       return objection(remembered());
     }
     try {
@@ -95,8 +94,11 @@ final class MarkWatch {
     OwnedFiles.deleteTree(seen);
   }
 
+  /** The single call needs data that the repository knows, which an upgrade takes away. */
   private String read(Duration timeout) throws InterruptedException {
-    return program.note(Site.REPLACED, timeout).orElse("");
+    return Files.exists(server.data().upgradeFolder())
+        ? SourceRepository.Past.find(server).map(SourceRepository.Past::mark).orElse("")
+        : program.note(Site.REPLACED, timeout).orElse("");
   }
 
   private static Optional<String> objection(String mark) {

@@ -127,7 +127,7 @@ final class Upgrade {
       throw new RefusedException(
           "expected a published primary that runs here: see 'ec2cluster status', or run 'ec2cluster init'");
     }
-    requireNotReplaced(false);
+    requireNotReplaced();
     if (new DataVersions(record).wayBack().isPresent()) {
       throw new RefusedException(
           "the last upgrade still has its way back: end it with '"
@@ -320,12 +320,10 @@ final class Upgrade {
     if (context.backups().isPresent()) {
       context.backups().get().flush(step);
     }
-    // The start of the new version relies on this look.
-    requireNotReplaced(true);
   }
 
-  private void requireNotReplaced(boolean clientsWait) {
-    Optional<String> replaced = Site.whyReplaced(local.node(), clientsWait);
+  private void requireNotReplaced() {
+    Optional<String> replaced = Site.whyReplaced(local.node());
     if (replaced.isPresent()) {
       throw new RefusedException(replaced.get());
     }
@@ -343,6 +341,8 @@ final class Upgrade {
   }
 
   private void commit(Optional<Member> kept) throws InterruptedException {
+    // Only with its old version could a replaced site follow its standby.
+    requireNotReplaced();
     RoleView view = ownView();
     Map<String, String> fields =
         new DataVersions(view.record().orElseThrow())
