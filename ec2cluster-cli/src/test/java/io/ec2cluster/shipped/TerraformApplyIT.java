@@ -79,7 +79,9 @@ class TerraformApplyIT {
 
       // The state of a module from before Debian 13 was the default.
       assertThat(project.attempt("state", "rm", FIRST_DEBIAN).exitCode()).isZero();
-      assertThat(project.attempt("plan").err()).contains("Set postgres_version");
+      // OpenTofu breaks the lines of a message.
+      assertThat(project.attempt("plan").err())
+          .containsIgnoringWhitespaces("Set postgres_version, also for Redis");
       project.configure(ARGUMENTS.formatted("postgres", changes + "\npostgres_version = 15"));
       assertThat(project.attempt("plan").out()).containsPattern("\\+ input += 12\n");
 

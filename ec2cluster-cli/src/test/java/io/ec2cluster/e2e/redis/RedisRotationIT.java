@@ -7,6 +7,7 @@ import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.redis.internal.connection.SidePort;
 import io.ec2cluster.testing.standin.PackagedServer;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
@@ -18,10 +19,12 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,9 @@ class RedisRotationIT {
   private final RedisNodes nodes = new RedisNodes();
   private final String file = "password-file: " + nodes.folder().resolve("password");
   private final Map<Node, ToolRun> agents = new LinkedHashMap<>();
+
+  /** Former primaries, which listen at their side port. */
+  private final Set<Node> closed = new HashSet<>();
 
   RedisRotationIT() throws IOException {}
 
@@ -107,6 +113,7 @@ class RedisRotationIT {
     nodes.awaitSuccess(first, "failover");
     assertThat(ask(first, "ACL", "LOG")).isEmpty();
     die(first);
+    closed.add(first);
     Eventually.holds(
         () -> assertThat(ask(second, "ROLE") + ask(fourth, "ROLE")).contains("master"));
     assertAccepts(second, 2, 3);
@@ -160,11 +167,9 @@ class RedisRotationIT {
   }
 
   private void assertAccepts(Node node, int... numbers) {
-    assertThat(
-            ask(node, "ACL", "GETUSER", "default")
-                .lines()
-                .filter(line -> line.matches("[0-9a-f]{64}")))
-        .as(node.id())
+    String answer = ask(node, "ACL", "GETUSER", "default");
+    assertThat(answer.lines().filter(line -> line.matches("[0-9a-f]{64}")))
+        .as("%s: %s", node.id(), answer)
         .containsExactlyInAnyOrderElementsOf(
             Arrays.stream(numbers).mapToObj(RedisRotationIT::hash).toList());
   }
@@ -178,7 +183,7 @@ class RedisRotationIT {
                 "-h",
                 node.address(),
                 "-p",
-                "" + nodes.port(),
+                "" + (closed.contains(node) ? SidePort.of(nodes.port()) : nodes.port()),
                 "--user",
                 "watcher"));
     words.addAll(List.of(command));
