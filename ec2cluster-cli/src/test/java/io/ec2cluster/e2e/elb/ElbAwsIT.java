@@ -170,7 +170,11 @@ class ElbAwsIT {
         run(tool, Tool.arguments(here), "elb", "roll", "web", "--watch", "1s").expect(0);
       }
 
+      // How often the watch asks depends on the time that the restarts take.
+      String question = "ec2cluster elb health web --output json";
       assertThat(systemsManager.scripts())
+          .contains(question)
+          .filteredOn(line -> !line.equals(question))
           .hasSize(3)
           .allMatch(line -> line.endsWith("elb restart web --output json"));
       assertThat(systemsManager.statuses()).containsOnly("Success");

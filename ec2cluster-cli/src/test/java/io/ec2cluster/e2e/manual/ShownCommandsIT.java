@@ -78,6 +78,7 @@ import software.amazon.awssdk.services.rds.RdsClient;
 class ShownCommandsIT {
   private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
   private static final String README = "README.md";
+  private static final String STACK = "docs/start/stack.md";
   private static final String STARTING = "docs/start/getting-started.md";
   private static final String NODES = "docs/operate/nodes.md";
   private static final String BACKUPS = "docs/operate/backups.md";
@@ -126,9 +127,24 @@ class ShownCommandsIT {
     // EtcdTemplateIT runs the block of this line as a whole.
     shown.take(ETCD, "ec2cluster etcd restore --snapshot /mnt/main/member/snap/db");
     // MajorUpgradeIT and MajorUpgradeFaultsIT run these with versions of their own.
-    Document.read("operate/major-upgrade.md")
-        .commands()
-        .forEach(block -> shown.takeBlock("docs/operate/major-upgrade.md", block));
+    for (String options :
+        List.of("--to 18 --dry-run", "--to 18", "--finish", "--undo --accept-data-loss")) {
+      shown.take("docs/operate/major-upgrade.md", "ec2cluster postgres upgrade-major " + options);
+    }
+    // StackCommandsIT runs these on hosts, and the tests of the package 'stack' their other
+    // options.
+    shown.take(README, "ec2cluster stack create maindb --engine postgres");
+    for (String command :
+        List.of(
+            "stack create maindb --engine postgres --email ops@example.com",
+            "--config maindb.yaml status",
+            "stack update maindb",
+            "stack update maindb --parameter InstanceType=m7i.large --replace-nodes",
+            "stack delete maindb")) {
+      shown.take(STACK, "ec2cluster " + command);
+    }
+    // ConfigEditIT runs this one on a node.
+    shown.take(STACK, "ec2cluster --config maindb.yaml config edit");
     // EtcdManualIT runs this one.
     shown.take(ETCD, "ec2cluster etcd certificates issue app --to app-tls");
     // ReplacedInstancesIT runs this one on a host outside the cluster.
@@ -332,6 +348,7 @@ class ShownCommandsIT {
       for (RedisNodes.Node node : List.of(first, second)) {
         nodes.start(nodes.failingOver(node, agentPort), "agent").awaitOutput("runs as");
       }
+      nodes.awaitSuccess(first, "lease", "move", "--to", "table");
       nodes.awaitSuccess(first, "failover");
       one.type(STARTING, "sudo ec2cluster failover");
       one.type(FAILOVER, "ec2cluster failover pause --for 2h");
