@@ -450,7 +450,8 @@
         </plugin>
         <plugin>
           <!-- Adds src/main/module/module-info.java to the finished jar of a module that names this plug-in.
-               So everything else is compiled and tested on the class path. -->
+               So everything else is compiled and tested on the class path. It dates the entries in Maven's
+               time zone, so .mvn/jvm.config sets one, or builds would not be reproducible. -->
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>
           <version>${moditect.version}</version>
