@@ -170,7 +170,7 @@ final class Metrics {
         engine ->
             Optional.of(engine.samples().failover().state())
                 .filter(NodeSnapshot.Lease::leads)
-                .map(failover -> Integer.toString(failover.candidates())));
+                .map(failover -> Integer.toString(failover.confirmedCandidates())));
     gauge(
         "ec2cluster_write_lease_seconds",
         "How long this primary may accept writes without another heartbeat.",

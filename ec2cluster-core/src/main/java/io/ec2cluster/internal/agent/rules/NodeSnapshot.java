@@ -75,7 +75,8 @@ public record NodeSnapshot(
    * This node's part in automatic failover.
    *
    * @param role the role record by which this node may accept writes; empty if it may not
-   * @param candidates how many nodes may take over from this one
+   * @param candidates how many nodes may take over from this one, also by a heartbeat whose answer
+   *     is missing
    * @param heartbeat the heartbeat lease as last seen
    * @param changed when that write of the heartbeat lease was first seen
    * @param paused whether a person has paused failover
@@ -91,6 +92,11 @@ public record NodeSnapshot(
     /** Whether this node may accept writes. */
     public boolean leads() {
       return role.isPresent();
+    }
+
+    /** Of the {@link #candidates}, as many as the store is known to name. */
+    public int confirmedCandidates() {
+      return Math.min(candidates, heartbeat.map(last -> last.candidates().size()).orElse(0));
     }
   }
 

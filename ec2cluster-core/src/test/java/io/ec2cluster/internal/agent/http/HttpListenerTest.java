@@ -22,6 +22,7 @@ import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.internal.primary.failover.AgentClient;
 import io.ec2cluster.internal.primary.failover.AgentClient.Status;
 import io.ec2cluster.internal.primary.failover.CandidateFacts;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
 import io.ec2cluster.internal.primary.failover.Topology;
 import io.ec2cluster.internal.primary.steps.ServerStatus;
 import io.ec2cluster.internal.store.record.RoleRecord;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -194,8 +196,26 @@ class HttpListenerTest {
     assertThat(get("/primary")).startsWith("HTTP/1.1 503 ").contains("the role record names i-2");
   }
 
+  @Test
+  void aCandidateCountsOnceAHeartbeatThatNamesItHasArrived() {
+    listen(postgres);
+    see(Role.PRIMARY);
+    Optional<RoleRecord> role = Optional.of(MadeUpRecords.publishedBy("i-1", 1));
+    Heartbeat granted = Heartbeat.none().granted("i-1", Duration.ofSeconds(10), time.now(), "a1");
+    Heartbeat naming = granted.renewed(Set.of("i-2"), "a2");
+
+    leases(new NodeSnapshot.Lease(role, 1, Optional.of(granted), 0, false), Optional.empty());
+    assertThat(get("/metrics")).containsPattern("failover_candidates\\S+ 0\n");
+
+    leases(new NodeSnapshot.Lease(role, 1, Optional.of(naming), 0, false), Optional.empty());
+    assertThat(get("/metrics")).containsPattern("failover_candidates\\S+ 1\n");
+  }
+
   private void leases(Optional<RoleRecord> role, Optional<Long> heldUntil) {
-    NodeSnapshot.Lease state = new NodeSnapshot.Lease(role, 1, Optional.empty(), 0, false);
+    leases(new NodeSnapshot.Lease(role, 1, Optional.empty(), 0, false), heldUntil);
+  }
+
+  private void leases(NodeSnapshot.Lease state, Optional<Long> heldUntil) {
     postgres
         .samples()
         .recordLease(new Samples.LeaseSample(state, Optional.empty(), heldUntil), time.nanos());
