@@ -334,30 +334,35 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     new StagedDataDirectory(servers.get()).requireNoMountPoint();
     program().require();
     boolean sound = flushed && ruin().isEmpty();
-    BackupSurvey survey =
-        forRestore(location, time, sound ? OptionalInt.of(ownTimeline()) : OptionalInt.empty());
-    Stanza stanza = survey.stanza();
+    Generations generations = generations(location);
+    Stanza stanza = generations.at(time);
     // The other members learn of a change of version only from the role record.
-    if (reading(survey).layout().version() != servers.get().layout().version()
-        && !new Generations(servers.get(), stanza).areOurs(stanza.identity().orElse(""))) {
-      MajorVersionCheck.require(
-          servers.get(), "the backup in " + location, stanza.version().orElseThrow());
+    if (!stanza.version().equals(Optional.of(Integer.toString(servers.get().layout().version())))
+        && !generations.areOurs(stanza.identity().orElse(""))) {
+      requireSameVersion(stanza);
     }
-    return new Source(survey, sound);
+    OptionalInt timeline = sound ? OptionalInt.of(ownTimeline()) : OptionalInt.empty();
+    return new Source(forRestore(generations, time, timeline), sound);
   }
 
-  private BackupSurvey forRestore(String location, Optional<Instant> time, OptionalInt timeline)
-      throws InterruptedException {
-    Server server = servers.get();
+  private void requireSameVersion(Stanza stanza) {
+    String source = "the backup in " + stanza.location();
+    stanza
+        .version()
+        .ifPresent(version -> MajorVersionCheck.require(servers.get(), source, version));
+  }
+
+  private Generations generations(String location) throws InterruptedException {
     // Between a restore's plan and its flush the log has grown, but its backup is still there.
-    Generations generations =
-        new Generations(server, flushed ? justListed(location) : read(location));
+    return new Generations(servers.get(), flushed ? justListed(location) : read(location));
+  }
+
+  private BackupSurvey forRestore(
+      Generations generations, Optional<Instant> time, OptionalInt timeline)
+      throws InterruptedException {
     Stanza stanza = generations.at(time);
-    if (stanza.isCurrent() && !location.equals(program().to())) {
-      stanza
-          .version()
-          .ifPresent(
-              version -> MajorVersionCheck.require(server, "the backup in " + location, version));
+    if (stanza.isCurrent() && !stanza.location().equals(program().to())) {
+      requireSameVersion(stanza);
     }
     OptionalInt own = stanza.isCurrent() ? timeline : OptionalInt.empty();
     BackupSurvey survey =
@@ -390,7 +395,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
           "--into: found %s, expected a folder outside of the data directory, because every backup and new replica would copy it"
               .formatted(folder));
     }
-    BackupSurvey survey = forRestore(location, time, OptionalInt.empty());
+    BackupSurvey survey = forRestore(generations(location), time, OptionalInt.empty());
     Server server = reading(survey);
     boolean running = false;
     try (ScratchServer scratch =
@@ -437,7 +442,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   public String restore(TableRequest request, StepContext step) throws InterruptedException {
     Server server = servers.get();
     BackupSurvey survey =
-        forRestore(request.location(), request.time(), OptionalInt.of(ownTimeline()));
+        forRestore(generations(request.location()), request.time(), OptionalInt.of(ownTimeline()));
     Server reading = reading(survey);
     TableRestore table = new TableRestore(server, request, step);
     Path folder = beside();
@@ -483,7 +488,8 @@ public final class PostgresBackups implements Backups, Backups.Tables {
 
   @Override
   public void verify(StepContext step) throws InterruptedException {
-    BackupSurvey survey = forRestore(program().to(), Optional.empty(), OptionalInt.empty());
+    BackupSurvey survey =
+        forRestore(generations(program().to()), Optional.empty(), OptionalInt.empty());
     try (ScratchServer scratch =
         new ScratchServer(reading(survey), survey.stanza(), Purpose.TRIAL, beside())) {
       Recovery recovery = new Recovery(reading(survey), survey, scratch, Optional.empty(), step);
@@ -538,7 +544,8 @@ public final class PostgresBackups implements Backups, Backups.Tables {
 
     @Override
     public void verifyFiles(StepContext step) throws InterruptedException {
-      BackupSurvey survey = forRestore(program().to(), Optional.empty(), OptionalInt.empty());
+      BackupSurvey survey =
+          forRestore(generations(program().to()), Optional.empty(), OptionalInt.empty());
       new ChecksumCheck(servers.get(), survey, step)
           .requireOne(survey.routesTo(Optional.empty(), true, step).subList(0, 1), Purpose.TRIAL);
     }
