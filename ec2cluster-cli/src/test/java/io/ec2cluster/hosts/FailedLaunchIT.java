@@ -43,7 +43,9 @@ class FailedLaunchIT {
 
       assertAbandoned(vpc, node, "ZWRONG");
 
-      // By now it could hold data.
+      // Once init has run, it could hold data.
+      node.run("systemctl start --no-block ec2cluster-init.service");
+      Await.until(() -> node.run("test -e /var/lib/ec2cluster"));
       List<String> before = Stack.signals(vpc, node);
       assertThat(
               node.attempt("sed 's/^install_program .*/false/' /root/user-data | bash").exitCode())
