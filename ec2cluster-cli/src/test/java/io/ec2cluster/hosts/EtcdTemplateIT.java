@@ -119,6 +119,8 @@ class EtcdTemplateIT {
       Stack stack = stack(vpc, client, 1);
       Host last = stack.launch(DATA).get(0);
       etcdctl(client, last, "put key kept");
+      // Its files must not change while they are packed.
+      last.run("systemctl kill --signal=STOP ec2cluster-etcd.service");
       last.runAsOperator(
           "tar -cC %s main | gzip -1 | aws s3 cp - s3://programs/etcd/volume".formatted(DATA));
       last.cutPower();
