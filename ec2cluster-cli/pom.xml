@@ -380,10 +380,12 @@
                   <replacefilter token="](../../ec2cluster-cli/deploy/systemd" value="](../../../../../lib/systemd/system"/>
                   <replacefilter token="](../../ec2cluster-cli/deploy/" value="](../../../../ec2cluster/"/>
                 </replace>
-                <replace file="${package.usr}/share/doc/ec2cluster/README.md" encoding="UTF-8" token="](CHANGELOG.md" value="](CHANGELOG.md.gz"/>
+                <replaceregexp match="(\]\([./]*CHANGELOG\.md)" replace="\1.gz" flags="g" encoding="UTF-8">
+                  <fileset dir="${package.usr}/share/doc/ec2cluster" includes="**/*.md"/>
+                </replaceregexp>
                 <!-- Sources are not installed: a link to one becomes its path in a clone. -->
-                <replaceregexp match="\[([^\]]*)\]\(\.\./\.\./(ec2cluster-[^)]*)\)" replace="\1 (`\2` in the sources)" flags="g" encoding="UTF-8">
-                  <fileset dir="${package.usr}/share/doc/ec2cluster/manual" includes="**/*.md"/>
+                <replaceregexp match="\[([^\]]*)\]\([./]*(ec2cluster-[^)]*)\)" replace="\1 (`\2` in the sources)" flags="g" encoding="UTF-8">
+                  <fileset dir="${package.usr}/share/doc/ec2cluster" includes="**/*.md"/>
                 </replaceregexp>
               </target>
             </configuration>
