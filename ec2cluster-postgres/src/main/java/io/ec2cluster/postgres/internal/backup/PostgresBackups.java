@@ -17,7 +17,6 @@ import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.DebianCluster;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
-import io.ec2cluster.postgres.internal.server.MajorVersionCheck;
 import io.ec2cluster.postgres.internal.server.OtherVersion;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerState;
@@ -339,17 +338,10 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     // The other members learn of a change of version only from the role record.
     if (!stanza.version().equals(Optional.of(Integer.toString(servers.get().layout().version())))
         && !generations.areOurs(stanza.identity().orElse(""))) {
-      requireSameVersion(stanza);
+      stanza.requireSameVersion();
     }
     OptionalInt timeline = sound ? OptionalInt.of(ownTimeline()) : OptionalInt.empty();
     return new Source(forRestore(generations, time, timeline), sound);
-  }
-
-  private void requireSameVersion(Stanza stanza) {
-    String source = "the backup in " + stanza.location();
-    stanza
-        .version()
-        .ifPresent(version -> MajorVersionCheck.require(servers.get(), source, version));
   }
 
   private Generations generations(String location) throws InterruptedException {
@@ -362,7 +354,7 @@ public final class PostgresBackups implements Backups, Backups.Tables {
       throws InterruptedException {
     Stanza stanza = generations.at(time);
     if (stanza.isCurrent() && !stanza.location().equals(program().to())) {
-      requireSameVersion(stanza);
+      stanza.requireSameVersion();
     }
     OptionalInt own = stanza.isCurrent() ? timeline : OptionalInt.empty();
     BackupSurvey survey =

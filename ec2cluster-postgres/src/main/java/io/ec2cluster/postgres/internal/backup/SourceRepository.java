@@ -10,7 +10,6 @@ import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.format.TimelineHistory;
-import io.ec2cluster.postgres.internal.server.MajorVersionCheck;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
@@ -84,11 +83,7 @@ public final class SourceRepository {
 
   /** Refuses a source of another major version. */
   public void requireSameVersion() {
-    survey
-        .stanza()
-        .version()
-        .ifPresent(
-            version -> MajorVersionCheck.require(server, "the backup in " + location(), version));
+    survey.stanza().requireSameVersion();
   }
 
   /** That of the last timeline of which the source has archived a segment. */

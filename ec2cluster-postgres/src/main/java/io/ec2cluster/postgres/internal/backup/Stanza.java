@@ -4,6 +4,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.os.text.JsonTree;
 import io.ec2cluster.postgres.internal.format.Lsn;
+import io.ec2cluster.postgres.internal.server.MajorVersionCheck;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerPrograms;
 import io.ec2cluster.spi.Command;
@@ -167,6 +168,12 @@ final class Stanza {
   /** The major version of that data. */
   Optional<String> version() {
     return data.map(entry -> entry.text("version"));
+  }
+
+  /** Refuses data of another major version than this node's. */
+  void requireSameVersion() {
+    version()
+        .ifPresent(found -> MajorVersionCheck.require(server, "the backup in " + location, found));
   }
 
   private static Optional<JsonTree> last(JsonTree list) {
