@@ -39,9 +39,9 @@ final class ClassArchive {
           + END_PACKAGES_RUN
           + """
           EC2CLUSTER_ARCHIVE=make ec2cluster
-          [ ! -e *-1-*.aot ] || break
+          [ ! -e *-1-*.jsa ] || break
           done
-          tar -cf /srv/archive.tar *-1-*.aot
+          tar -cf /srv/archive.tar *-1-*.jsa
           """;
 
   /** If this host has the archive for its jar. */
@@ -50,7 +50,7 @@ final class ClassArchive {
           + "[ -e \"/srv/$key.tar\" ] || exit 0\n"
           + END_PACKAGES_RUN
           + """
-          tar -xf "/srv/$key.tar" -C /srv; rm "/srv/$key.tar"; mv /srv/ec2cluster-*.aot .
+          tar -xf "/srv/$key.tar" -C /srv; rm "/srv/$key.tar"; mv /srv/ec2cluster-*.jsa .
           """;
 
   /** Before the agent starts, which serves no commands once its jar has another time. */
@@ -79,7 +79,7 @@ final class ClassArchive {
     if (!Files.exists(cached)) {
       host.run(MAKE);
       host.download("/srv/archive.tar", cached);
-    } else if (!host.attempt("test -s /usr/share/ec2cluster/*-1-*.aot").succeeded()) {
+    } else if (!host.attempt("test -s /usr/share/ec2cluster/*-1-*.jsa").succeeded()) {
       host.upload(cached, "/srv/" + cached.getFileName());
       host.run(UNPACK);
     }

@@ -78,7 +78,7 @@ record Checkout(Path root, String name) {
     }
     try (Stream<Path> files = Files.walk(folder)) {
       return files
-          .filter(file -> file.getFileName().toString().matches(".*\\.aot(\\.making)?"))
+          .filter(file -> file.getFileName().toString().matches(".*\\.jsa(\\.making)?"))
           .toList();
     }
   }

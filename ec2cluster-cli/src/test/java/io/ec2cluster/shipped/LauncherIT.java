@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LauncherIT {
   private static final String PATH = System.getenv().getOrDefault("PATH", "");
 
-  private static final String USED_ARCHIVE = "-XX:AOTCache=\\S+";
+  private static final String USED_ARCHIVE = "-XX:SharedArchiveFile=\\S+";
 
   private final Path folder;
   private final Processes processes;
@@ -186,6 +186,10 @@ class LauncherIT {
         .filteredOn(line -> line.contains(" source: jrt:") || line.contains(" source: file:"))
         // Nor are picocli's classes, which are compiled for Java 5.
         .filteredOn(line -> !line.contains(" picocli."))
+        .hasSizeLessThan(60);
+    assertThat(Files.readAllLines(loaded))
+        .as("lambdas that the start had to generate")
+        .filteredOn(line -> line.contains("$$Lambda/") && !line.contains(" source: shared objects"))
         .hasSizeLessThan(60);
   }
 

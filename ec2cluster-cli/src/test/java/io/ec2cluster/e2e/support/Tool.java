@@ -177,8 +177,8 @@ public final class Tool implements AutoCloseable {
       return Stream.concat(
               Stream.of("-Xmx96m"),
               files
-                  .filter(file -> file.toString().endsWith(".aot"))
-                  .map(archive -> "-XX:AOTCache=" + archive))
+                  .filter(file -> file.toString().endsWith(".jsa"))
+                  .map(archive -> "-XX:SharedArchiveFile=" + archive))
           .toList();
     } catch (IOException e) {
       throw new AssertionError("no folder of the jar " + JAR, e);
