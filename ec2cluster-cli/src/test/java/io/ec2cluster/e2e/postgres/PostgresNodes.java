@@ -12,6 +12,7 @@ import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolResult;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import io.ec2cluster.internal.os.process.Proc;
 import io.ec2cluster.internal.os.process.ProcessCommands;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
@@ -30,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Nodes with real Postgres servers on loopback addresses, run by the shipped command. Closing it
@@ -543,7 +545,15 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
     tool.close();
     dataDirectories.forEach(data -> pooler(data).ifPresent(ProcessHandle::destroyForcibly));
     dataDirectories.forEach(data -> stop(data, "QUIT"));
+    pgBackRests().forEach(ProcessHandle::destroyForcibly);
     ServerFolder.delete(folder);
+  }
+
+  /** Those that the nodes have started. A backup outlives its killed agent, and changes files. */
+  private Stream<ProcessHandle> pgBackRests() {
+    String variable = "PGBACKREST_LOCK_PATH=" + folder + "/";
+    return ProcessHandle.allProcesses()
+        .filter(process -> Proc.read(process.pid(), "environ").contains(variable));
   }
 
   /** The PgBouncer beside a data directory, while it runs. */
