@@ -68,7 +68,7 @@ class PostgresBackupsIT {
           .containsPattern("ec2cluster_archive_failing\\S+ 0");
       Await.until(() ->
           assertThat(second.run("curl -sS http://127.0.0.1:8008/overview"))
-              .contains("The last backup ended at"));
+              .containsPattern("The last backup ended \\d+ \\w+ ago, at "));
       first.run(
           "sed -i 's/verify-every: 7d/verify-every: 30s/' /etc/ec2cluster/initial.yaml && systemctl restart ec2cluster-agent");
       Await.until(() ->

@@ -1,7 +1,6 @@
 package io.ec2cluster.internal.agent.overview;
 
 import io.ec2cluster.internal.agent.monitor.ClusterMonitor;
-import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.health.status.ClusterObservation;
 import io.ec2cluster.internal.health.status.StatusSnapshot;
 import io.ec2cluster.internal.health.status.StatusVerdict;
@@ -63,14 +62,12 @@ record Headline(Severity level, String text, String detail) {
             + status
                 .report()
                 .lastBackup()
-                .map(last ->
-                    " The last backup ended at " + BackupHealth.age(last, times.now()) + ".")
+                .map(last -> " The last backup ended " + times.ago(last) + ".")
                 .orElse("")
             + status
                 .report()
                 .lastVerified()
-                .map(last ->
-                    " A trial restore last worked at " + BackupHealth.age(last, times.now()) + ".")
+                .map(last -> " A trial restore last worked " + times.ago(last) + ".")
                 .orElse("");
     int code = status.exitCode();
     if (code == StatusVerdict.HEALTHY) {

@@ -25,6 +25,11 @@ record TimeFormat(Instant now) {
         .format(moment);
   }
 
+  /** {@code 3 h ago, at 02:13 UTC}. */
+  String ago(Instant moment) {
+    return past(moment) + " ago, at " + at(moment);
+  }
+
   /** How long ago: {@code 40 s}, {@code 5 min}, {@code 3 h} or {@code 2 days}. */
   String past(Instant moment) {
     Duration past = Duration.between(moment, now);

@@ -42,6 +42,8 @@ public final class KnownCluster {
   Optional<String> doubt = Optional.empty();
   final List<HealthFinding> others = new ArrayList<>();
   Optional<FailoverReport> failover = Optional.empty();
+  Optional<Instant> lastBackup = Optional.empty();
+  Optional<Instant> lastVerified = Optional.empty();
   Optional<String> failure = Optional.empty();
   final List<String> problems = new ArrayList<>();
   Optional<Reply<List<HistoryEntry>>> history = Optional.empty();
@@ -119,9 +121,9 @@ public final class KnownCluster {
             List.of(),
             problems,
             verdict,
-            Optional.empty(),
+            lastBackup,
             List.of(),
-            Optional.empty(),
+            lastVerified,
             findings),
         exitCode,
         record,

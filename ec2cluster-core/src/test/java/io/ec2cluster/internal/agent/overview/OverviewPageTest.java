@@ -189,6 +189,17 @@ class OverviewPageTest {
   }
 
   @Test
+  void headlineSaysHowOldTheBackupAndItsTrialAre() {
+    KnownCluster cluster = new KnownCluster();
+    cluster.lastBackup = Optional.of(KnownCluster.NOW.minusSeconds(90));
+    cluster.lastVerified = Optional.of(KnownCluster.NOW.minus(Duration.ofDays(3)));
+
+    assertThat(page(cluster))
+        .contains("The last backup ended 1 min ago, at 31 Dec 2025, 23:58 UTC.")
+        .contains("A trial restore last worked 3 days ago, at 29 Dec 2025, 00:00 UTC.");
+  }
+
+  @Test
   void historySaysWhoDidWhatOrThatItIsNotKnown() {
     KnownCluster cluster = new KnownCluster();
     cluster.history = history("root@i-2");
