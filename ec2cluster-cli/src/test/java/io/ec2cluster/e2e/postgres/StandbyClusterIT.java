@@ -301,6 +301,7 @@ class StandbyClusterIT {
   /** Each run is killed one step later than the one before, until one ends by itself. */
   @Test
   @Tag("full")
+  @Timeout(1800) // Over 20 commands run one after the other.
   void commandsThatAreKilledAfterEachStepAreContinued() throws IOException {
     sites.start("");
     east.insert(2);

@@ -216,7 +216,8 @@ class ImdsMetadataIT {
   void aSlowAnswerEndsAtTheDeadlineAndIsNotTakenForNone() {
     service.silence("user-data");
 
-    assertThatThrownBy(() -> read(service.endpoint(), SHORT))
+    // The other answers have to arrive first, on a busy machine too.
+    assertThatThrownBy(() -> read(service.endpoint(), Duration.ofSeconds(4)))
         .isInstanceOf(EnvironmentException.class)
         .hasMessageMatching("(?s).*(did not give 'user-data' in time|Read timed out).*");
   }
