@@ -181,13 +181,14 @@ class LauncherIT {
     }
 
     assertThat(ended.exitCode()).as(ended.err()).isZero();
+    List<String> classes = Files.readAllLines(loaded);
     // JDK's events are in no archive; a start without TLS and role in it loads a thousand more.
-    assertThat(Files.readAllLines(loaded))
+    assertThat(classes)
         .filteredOn(line -> line.contains(" source: jrt:") || line.contains(" source: file:"))
         // Nor are picocli's classes, which are compiled for Java 5.
         .filteredOn(line -> !line.contains(" picocli."))
         .hasSizeLessThan(60);
-    assertThat(Files.readAllLines(loaded))
+    assertThat(classes)
         .as("lambdas that the start had to generate")
         .filteredOn(line -> line.contains("$$Lambda/") && !line.contains(" source: shared objects"))
         .hasSizeLessThan(60);

@@ -1,8 +1,6 @@
 package io.ec2cluster.e2e.support;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.ec2cluster.internal.os.process.Proc;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -14,19 +12,10 @@ final class Watchdogs {
   static List<ProcessHandle> below(Path folder) {
     return ProcessHandle.allProcesses()
         .filter(process -> {
-          String command = command(process);
+          String command = Proc.read(process.pid(), "cmdline");
           return command.contains("\0ec2cluster-watchdog\0")
               && command.contains("\0" + folder + "/");
         })
         .toList();
-  }
-
-  private static String command(ProcessHandle process) {
-    try {
-      return Files.readString(
-          Path.of("/proc/" + process.pid() + "/cmdline"), StandardCharsets.ISO_8859_1);
-    } catch (IOException ended) {
-      return "";
-    }
   }
 }
