@@ -266,11 +266,12 @@ public record ClusterSettings(
           Optional<Template> memberName,
       @Setting(value = "TTL of all names", defaultValue = "60s") Duration ttl,
       @Setting("TTL of the primary name and the members' names") Optional<Duration> primaryTtl,
-      @Setting("TTL of the pool's records") Optional<Duration> replicaTtl,
+      @Setting("TTL of the replica pool's records") Optional<Duration> replicaTtl,
       @Setting(
               "what is published: public-hostname, local-hostname, public-ipv4, local-ipv4 or a template")
           Optional<Template> target,
-      @Setting(value = "weight of a replica in the pool, 0 to 255", defaultValue = "10") int weight,
+      @Setting(value = "weight of each member of the replica pool, 0 to 255", defaultValue = "10")
+          int weight,
       @Setting(
               value = "how long after its publication a name is taken to be known everywhere",
               defaultValue = "60s")

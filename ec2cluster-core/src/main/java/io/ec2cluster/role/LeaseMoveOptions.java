@@ -5,7 +5,7 @@ import io.ec2cluster.config.Setting;
 
 /** The options of {@code lease move}. */
 public record LeaseMoveOptions(
-    @Setting("where the role record and the pool are kept from now on") Store to,
+    @Setting("where the role record and the replica pool are kept from now on") Store to,
     @Setting(
             value =
                 "to Route 53 although DynamoDB is down or its table is lost; you vouch that no node reaches it, and that only the owner named in Route 53 may run as primary",

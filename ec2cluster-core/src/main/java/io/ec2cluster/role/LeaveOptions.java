@@ -14,7 +14,7 @@ public record LeaveOptions(
             value = "on the primary: hand over to the most advanced replica first",
             defaultValue = "false")
         boolean handover,
-    @Setting(value = "even if no healthy replica is left in the pool", defaultValue = "false")
+    @Setting(value = "even if no healthy replica is left for readers", defaultValue = "false")
         boolean allowEmpty,
     @Setting(
             "longest wait for the readers, by default until DNS has forgotten this node; and for the pooler's transactions, by default 1m")

@@ -110,7 +110,7 @@ public record PostgresSettings(
         boolean streaming,
     @Setting(
             value =
-                "how a replica names its primary: name, or multi-host, which adds the pool's other"
+                "how a replica names its primary: name, or multi-host, which adds the replica pool's other"
                     + " members and target_session_attrs=read-write",
             defaultValue = "name")
         PrimaryConninfo primaryConninfo,

@@ -91,7 +91,8 @@ class ClusterConfigFaultsIT extends ClusterConfigScenario {
     Eventually.holds(() -> assertThat(zone()).doesNotContain(pooled));
     onLaptop("config", "apply", file(LARGE + ", work_mem: 9MB")).expect(0);
 
-    assertThat(nodes.init(third).expect(0).output()).contains("adds this node to the pool later");
+    assertThat(nodes.init(third).expect(0).output())
+        .contains("adds this node to the replica pool later");
     assertThat(nodes.sql(third, "SHOW shared_buffers")).isEqualTo("16MB");
     assertThat(zone()).doesNotContain(pooled);
     startAgent(third);

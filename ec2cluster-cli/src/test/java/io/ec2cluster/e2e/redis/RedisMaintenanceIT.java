@@ -113,7 +113,7 @@ class RedisMaintenanceIT {
     assertThat(nodes.ask(second, "INFO", "clients")).contains("maxclients:77");
 
     assertThat(nodes.run(second, "restart", "--pending").expect(0).output())
-        .contains("it stays in the pool");
+        .contains("it stays in the replica pool");
     assertThat(nodes.ask(second, "INFO", "clients")).doesNotContain("maxclients:77");
     assertThat(nodes.run(second, "status").output()).doesNotContain("i-12 waits");
   }

@@ -159,7 +159,7 @@ final class RoleStoreLocator {
       return Optional.empty();
     }
     if (!shown.isMirrorOf(table.names())) {
-      return Optional.of(stores.names().record() + " is no mirror of it");
+      return Optional.of(stores.names().record() + " is no copy of it");
     }
     return Optional.of("its copy in Route 53 is newer")
         .filter(any -> shown.revision() > table.names().revision())

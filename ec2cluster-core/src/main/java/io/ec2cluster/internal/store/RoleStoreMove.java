@@ -43,7 +43,7 @@ public final class RoleStoreMove {
               .read()
               .orElseThrow(() ->
                   new RefusedException(
-                      "the table %s has no heartbeat lease of %s: start the primary's agent, and wait until 'ec2cluster failover' shows one"
+                      "the DynamoDB table %s has no heartbeat lease of %s: start the primary's agent, and wait until 'ec2cluster failover' shows one"
                           .formatted(stores.table(), stores.cluster())));
       // Never sent twice: a late copy could bring back a move that has ended.
       if (item.names().isPresent()

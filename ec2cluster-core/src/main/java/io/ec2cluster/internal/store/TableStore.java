@@ -64,7 +64,7 @@ record TableStore(ZoneAndTable stores, StoredNames seen) implements ClusterStore
       for (RecordSet old : part.seen()) {
         if (!kept.remove(old)) {
           throw new ChangeConflictException(
-              "the table %s refused the change (%s): it no longer has %s"
+              "the DynamoDB table %s refused the change (%s): it no longer has %s"
                   .formatted(stores.table(), change.reason(), old));
         }
       }

@@ -114,7 +114,7 @@ record ZoneAndTable(
       return;
     }
     String found =
-        "coordination.table is '%s', but the record %s says that the role record is in the table '%s'"
+        "coordination.table is '%s', but the record %s says that the role record is in the DynamoDB table '%s'"
             .formatted(table(), names.record(), mirror.table());
     Optional<String> loss = loss();
     if (loss.isEmpty()) {

@@ -173,7 +173,7 @@ class RoleStoreMoveTest {
     RoleStorage storage = new RoleStorage(booted, true);
 
     assertThatThrownBy(() -> storage.requireCurrentItem(Optional::empty))
-        .hasMessageContaining("is no mirror");
+        .hasMessageContaining("is no copy");
     stores.zoneDown();
     assertThatThrownBy(() -> storage.requireCurrentItem(() -> Optional.of("i-2")))
         .hasMessageContaining("i-2 serves writers");

@@ -50,7 +50,7 @@ public final class ServerSampler {
   private static final Duration REMEMBERED = Duration.ofSeconds(30);
 
   private static final String REPLICAS = "replicas";
-  private static final String OUTSIDERS = "replicas outside of the pool";
+  private static final String OUTSIDERS = "nodes outside the replica pool";
   private static final String NOTES = "state directory";
 
   private final ManagedEngine engine;

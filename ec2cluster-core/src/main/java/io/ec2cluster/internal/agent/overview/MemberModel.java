@@ -100,7 +100,7 @@ record MemberModel(
       return new State("replica, not connected", Severity.WARNING);
     }
     boolean left = !member.inPool() && !status.report().pool().isEmpty();
-    return new State(left ? role + ", not in the pool" : role, Severity.GOOD);
+    return new State(left ? role + ", not in the replica pool" : role, Severity.GOOD);
   }
 
   private static MemberModel unknown(String instance, Optional<String> address, KnownState known) {

@@ -480,7 +480,7 @@ public final class NodeRules {
                 .equals(Optional.of(now.self()))
             && now.failover().heartbeat().isPresent()
             && !now.hasPassed(now.policy().failoverAfter(), now.failover().changed()),
-        "handover: this node waits for the offer");
+        "handover: this node waits until the primary has stopped");
   }
 
   /**

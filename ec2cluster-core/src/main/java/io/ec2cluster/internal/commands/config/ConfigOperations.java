@@ -97,7 +97,7 @@ public record ConfigOperations(
 
   private static UsageException noStore() {
     return new UsageException(
-        "cluster-config: found nothing, expected the store of the cluster's configuration in this machine's file. 'ec2cluster config move --to s3://BUCKET/PREFIX' on the nodes creates one");
+        "this machine's file has no cluster-config, so there is no stored configuration. 'ec2cluster config move --to s3://BUCKET/PREFIX' on the nodes creates one");
   }
 
   private Path requiredFile() {

@@ -42,7 +42,9 @@ public final class MoveToStorePlan {
 
   /** The options of {@code config move}. */
   public record Options(
-      @Setting("the store: s3://BUCKET/PREFIX, or a folder that all nodes share") String to,
+      @Setting(
+              "where to store the configuration: s3://BUCKET/PREFIX, or a folder that all nodes share")
+          String to,
       @Setting(
               value =
                   "if the stored configuration has other values than this file, take the stored ones",

@@ -248,7 +248,8 @@ public final class NodeRestart {
         })
         .action(step -> {
           if (pool.leave(pool.view(), false) == PoolDeparture.Kind.LAST) {
-            step.notDone("it stays in the pool, because no other healthy replica would be left");
+            step.notDone(
+                "it stays in the replica pool, because no other healthy replica would be left");
             return;
           }
           Duration cached = new ReplicaDnsDrain(context).cached(context.names().replicaTtl());

@@ -383,7 +383,7 @@ public final class RollingRestart {
                 ? "Restart the primary with its clients paused; it stays the primary"
                 : "Let "
                     + member
-                    + " leave the pool unless it is the last in it, restart, catch up and come back")
+                    + " leave the replica pool unless it is the last in it, restart, catch up and come back")
         .check(
             step -> due.getAsBoolean() && !isPaused(member) ? Check.State.NEEDED : Check.State.DONE)
         .action(step -> {

@@ -315,7 +315,8 @@ final class LeavePlan {
     requireLast();
     plan.step(
             Step.named("see that no other member is left")
-                .description("Check once more for replicas of this primary and members of the pool")
+                .description(
+                    "Check once more for replicas of this primary and members of the replica pool")
                 .action(step -> requireLast()))
         .steps(drain(false))
         .steps(node.stop())
@@ -336,7 +337,7 @@ final class LeavePlan {
   private Step dissolving() {
     return Step.named("dissolve the cluster")
         .description(
-            "Write the role record %s as free; remove %s and what is left in the pool"
+            "Write the role record %s as free; remove %s and what is left in the replica pool"
                 .formatted(context.names().record(), context.names().primary()))
         .action(step -> {
           Probe probe = node.probe();

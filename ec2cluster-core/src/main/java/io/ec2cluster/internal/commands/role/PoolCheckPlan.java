@@ -192,7 +192,7 @@ final class PoolCheckPlan {
                 passesReaders.set(true);
               } else {
                 step.notDone(
-                    "goes on serving readers until a healthy replica is in the pool, although "
+                    "goes on serving readers until the replica pool has a healthy member, although "
                         + why);
               }
             }));

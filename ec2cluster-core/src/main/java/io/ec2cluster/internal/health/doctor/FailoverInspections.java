@@ -69,7 +69,7 @@ public final class FailoverInspections {
         .as(AwsCloud.class)
         .map(TableRoute::of)
         .ifPresent(route ->
-            all.add(new Inspection("route to the table", "", () -> route.check(this::nodes))));
+            all.add(new Inspection("route to DynamoDB", "", () -> route.check(this::nodes))));
     if (isAutomatic()) {
       all.add(new Inspection("agent", "", this::agent));
       all.add(new Inspection("watchdog", "", this::watchdog));

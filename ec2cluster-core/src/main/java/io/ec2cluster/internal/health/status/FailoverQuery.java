@@ -143,8 +143,8 @@ final class FailoverQuery {
           heartbeat,
           members,
           members.isEmpty()
-              ? "the primary has no replica in the pool; see 'ec2cluster status'"
-              : "no replica in the pool is a candidate, for the reasons listed");
+              ? "the replica pool has no replica; see 'ec2cluster status'"
+              : "no member of the replica pool is a candidate, for the reasons listed");
     }
     if (ready.size() < heartbeat.quorum()) {
       return nobody(

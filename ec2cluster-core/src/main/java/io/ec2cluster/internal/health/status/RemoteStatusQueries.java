@@ -185,7 +185,7 @@ public final class RemoteStatusQueries {
             "%s, %s, is %s: run 'ec2cluster status' on another member"
                 .formatted(
                     row.instance(),
-                    row.owner() ? "the primary" : "a replica in the pool",
+                    row.owner() ? "the primary" : "a member of the replica pool",
                     instance.word()));
   }
 

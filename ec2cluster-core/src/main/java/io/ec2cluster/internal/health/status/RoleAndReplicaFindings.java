@@ -285,7 +285,7 @@ final class RoleAndReplicaFindings {
           member.instance()
               + " is in the replica pool and does not answer ("
               + member.description()
-              + "): run 'ec2cluster init' there to start it. If its instance is terminated, 'ec2cluster pool check' on any node takes it out of the pool");
+              + "): run 'ec2cluster init' there to start it. If its instance is terminated, 'ec2cluster pool check' on any node takes it out of the replica pool");
     }
     boolean former = view.record().isPresent() && view.record().get().isFormer(member.instance());
     return silent

@@ -148,7 +148,7 @@ public final class CandidateTable {
   }
 
   private Standing standing(String id) {
-    return standings.getOrDefault(id, Standing.silent("not a member of the pool"));
+    return standings.getOrDefault(id, Standing.silent("not a member of the replica pool"));
   }
 
   /** The nodes that did not answer. They may have more data than those that did. */

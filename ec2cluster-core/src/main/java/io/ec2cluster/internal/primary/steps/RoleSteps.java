@@ -320,7 +320,7 @@ public final class RoleSteps {
         NodeCopy.whyBehind(context)
             .or(() -> ServerStatus.hold(node).flatMap(any -> node.unfitForReaders()));
     if (behind.isPresent()) {
-      step.notDone("the agent adds this node to the pool later, because " + behind.get());
+      step.notDone("the agent adds this node to the replica pool later, because " + behind.get());
     } else {
       step.progress(PoolEntry.join(context, node, candidate.target()));
     }

@@ -87,7 +87,7 @@ final class HandoverInvitation {
    */
   Step confirming() {
     return Step.named("check that the invitation stands")
-        .description("Read the role record again, because the offer needs it unchanged")
+        .description("Read the role record again, because the handover needs it unchanged")
         .action(step -> {
           RoleView now = transfer.observe();
           requireNoTakeover(accepted(), now);

@@ -349,7 +349,7 @@ public final class HandoverPlan {
   private Step awaitingTaken(Supplier<Member> chosen, CandidateCall call) {
     return Step.named("wait for the candidate")
         .description(
-            "Wait until %s has published itself; after %s take the offer back"
+            "Wait until %s has published itself; after %s call the handover off"
                 .formatted(chosen.get().instanceId(), Durations.round(options.deadline())))
         .action(step -> {
           awaitDecision(chosen.get(), call, step);

@@ -161,7 +161,9 @@ public final class PoolerPause {
     try {
       all.putAll(context.cloud().members(context.cluster()));
     } catch (EnvironmentException unknown) {
-      context.progress().note("only the pool's members are paused: " + unknown.getMessage());
+      context
+          .progress()
+          .note("only the replica pool's members are paused: " + unknown.getMessage());
     }
     all.putAll(members);
     all.forEach((id, host) -> {

@@ -453,7 +453,8 @@ class NodeRulesTest {
     replica.ends(Result.FAILED);
     replica.requests.add(Request.TASK);
 
-    assertThat(replica.decide().reason()).isEqualTo("handover: this node waits for the offer");
+    assertThat(replica.decide().reason())
+        .isEqualTo("handover: this node waits until the primary has stopped");
   }
 
   @Test

@@ -191,7 +191,7 @@ class PoolOperationsTest {
     assertThat(stays.outcome()).isEqualTo(Outcome.DONE);
     assertThat(stays.notes())
         .contains(
-            "goes on serving readers until a healthy replica is in the pool, although "
+            "goes on serving readers until the replica pool has a healthy member, although "
                 + "20 MiB behind");
     assertThat(stays.steps())
         .filteredOn(step -> step.name().equals("leave the replica pool"))
