@@ -124,13 +124,28 @@ class FollowPrimaryIT {
 
   @Test
   void replicaThatGetsMoreFromTheOldPrimaryWhileItTurnsIsSentToRejoin() {
+    // It logs the running transactions every 15 s, which would take the replica ahead too early.
+    long writer =
+        Long.parseLong(
+            cluster.sql(
+                first,
+                "SELECT pid FROM pg_stat_activity WHERE backend_type = 'background writer';"));
+    cluster.signal(writer, "STOP");
+    try {
+      assertRefusalAfterAWriteBeforeTheReload();
+    } finally {
+      cluster.signal(writer, "CONT");
+    }
+  }
+
+  private void assertRefusalAfterAWriteBeforeTheReload() {
     assertDone(
         cluster.run(cluster.engine(second).promote(TestCluster.promoted(second, List.of()))));
     Commands real = new ProcessCommands(System.getenv());
     AtomicBoolean written = new AtomicBoolean();
     Commands writingBeforeReload =
         command -> {
-          if (command.arguments().contains("reload") && !written.getAndSet(true)) {
+          if (command.input().orElse("").contains("pg_reload_conf") && !written.getAndSet(true)) {
             cluster.sql(first, "CREATE TABLE t AS SELECT 7 AS x;");
             cluster.awaitSql(third, "SELECT x FROM t;", "7");
           }
@@ -144,7 +159,7 @@ class FollowPrimaryIT {
                 .node(cluster.context(impatient, writingBeforeReload))
                 .follow(TestCluster.replicaOf(second, Optional.empty())));
 
-    assertThat(written).isTrue();
+    assertThat(written).as(refused.message()).isTrue();
     assertThat(refused.outcome()).as(refused.message()).isEqualTo(Outcome.REFUSED);
     assertThat(refused.message()).contains("on timeline 1", "ec2cluster rejoin");
   }
