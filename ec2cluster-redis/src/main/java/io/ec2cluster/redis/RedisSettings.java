@@ -91,7 +91,7 @@ public record RedisSettings(
             defaultValue = "10s")
         Duration drainTimeout,
     @Setting(
-            value = "how long a replica with readers may have heard nothing of its primary",
+            value = "how long a member of the replica pool may hear nothing from its primary",
             defaultValue = "30s")
         Duration maxLag,
     @Setting(
