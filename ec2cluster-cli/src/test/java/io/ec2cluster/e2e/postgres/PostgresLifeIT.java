@@ -124,7 +124,7 @@ class PostgresLifeIT {
 
   @Test
   @Tag("ci")
-  void handoverLosesNothingAndIsTakenBackIfNobodyComes() throws IOException {
+  void handoverLosesNothingOnWhicheverNodeItIsAskedFor() throws IOException {
     try (Writers writers = new Writers(nodes, all)) {
       nodes.run(first, "handover", "--to", second.id()).expect(0);
 
@@ -148,28 +148,32 @@ class PostgresLifeIT {
     assertPublished(third, 3);
     nodes.run(first, "pool", "check").expect(0);
     assertHealthy(third, List.of(first, second));
+  }
 
+  @Test
+  @Tag("ci")
+  void handoverGoesToAWaitingCandidateAndIsTakenBackIfNobodyComes() throws IOException {
     try (Writers writers = new Writers(nodes, all)) {
-      ToolRun waits = nodes.start(first, "promote", "--await-offer", "60s");
-      nodes.run(third, "handover", "--to", first.id(), "--candidate-waits").expect(0);
+      ToolRun waits = nodes.start(second, "promote", "--await-offer", "60s");
+      nodes.run(first, "handover", "--to", second.id(), "--candidate-waits").expect(0);
       waits.await().expect(0);
 
-      writers.finish().assertOnePrimary().assertNothingLost(first);
-      writers.print("handover to a waiting candidate", first);
+      writers.finish().assertOnePrimary().assertNothingLost(second);
+      writers.print("handover to a waiting candidate", second);
     }
-    assertPublished(first, 4);
-    nodes.run(second, "pool", "check").expect(0);
-    assertHealthy(first, List.of(second, third));
+    assertPublished(second, 2);
+    nodes.run(third, "pool", "check").expect(0);
+    assertHealthy(second, List.of(first, third));
 
     try (Writers writers = new Writers(nodes, all)) {
       nodes
-          .run(first, "handover", "--to", second.id(), "--candidate-waits", "--deadline", "3s")
+          .run(second, "handover", "--to", third.id(), "--candidate-waits", "--deadline", "3s")
           .expect(LATE);
 
-      writers.finish().assertOnePrimary().assertNothingLost(first);
-      writers.print("handover that nobody takes up", first);
+      writers.finish().assertOnePrimary().assertNothingLost(second);
+      writers.print("handover that nobody takes up", second);
     }
-    assertHealthy(first, List.of(second, third));
+    assertHealthy(second, List.of(first, third));
   }
 
   @Test

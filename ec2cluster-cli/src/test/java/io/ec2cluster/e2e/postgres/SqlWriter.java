@@ -17,6 +17,8 @@ public final class SqlWriter extends RowWriter {
       "CREATE TABLE written (writer text, id bigint);"
           + " CREATE ROLE writer LOGIN PASSWORD 'writer'; GRANT INSERT ON written TO writer";
 
+  private static final String READ_ONLY_SQL_TRANSACTION = "25006";
+
   SqlWriter(String name, Supplier<Optional<String>> address, int port) {
     super(name, address, server -> open(name, server + ":" + port));
   }
@@ -46,11 +48,15 @@ public final class SqlWriter extends RowWriter {
 
   private record SqlSession(Connection connection, PreparedStatement insert) implements Session {
     @Override
-    public void write(long id) throws IOException {
+    public boolean write(long id) throws IOException {
       try {
         insert.setLong(2, id);
         insert.executeUpdate();
+        return true;
       } catch (SQLException e) {
+        if (READ_ONLY_SQL_TRANSACTION.equals(e.getSQLState())) {
+          return false;
+        }
         throw new IOException(e.getMessage(), e);
       }
     }

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 
 /**
  * Writes numbered rows without a break, to whatever server it is told, and remembers each row that
- * a server acknowledged. What fails is tried with the next number, over a new connection. Closing
- * it stops it.
+ * a server acknowledged. What fails is tried with the next number, over a new connection. A
+ * replica's refusal keeps the connection, because logins without a pause would take up a core.
+ * Closing it stops it.
  */
 public class RowWriter implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -37,8 +38,8 @@ public class RowWriter implements AutoCloseable {
 
   /** A connection to a server. */
   public interface Session extends AutoCloseable {
-    /** Returns once the server has acknowledged the row. */
-    void write(long id) throws IOException;
+    /** True once the server has acknowledged the row; false if it allows only reads. */
+    boolean write(long id) throws IOException;
 
     @Override
     void close() throws IOException;
@@ -127,15 +128,18 @@ public class RowWriter implements AutoCloseable {
       while (stop.getCount() > 0 && address.get().equals(Optional.of(server))) {
         long id = next++;
         long begun = System.nanoTime();
-        session.write(id);
-        Acknowledged row = new Acknowledged(id, server, begun, System.nanoTime());
-        synchronized (acknowledged) {
-          acknowledged.add(row);
+        if (session.write(id)) {
+          Acknowledged row = new Acknowledged(id, server, begun, System.nanoTime());
+          synchronized (acknowledged) {
+            acknowledged.add(row);
+          }
+        } else {
+          lastFailure = server + " allows only reads";
         }
         pause();
       }
     } catch (IOException notNow) {
-      // Down, a standby, frozen, or going down: only what is acknowledged counts.
+      // Down, frozen, or going down: only what is acknowledged counts.
       lastFailure = String.valueOf(notNow.getMessage());
     }
   }
