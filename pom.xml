@@ -111,10 +111,8 @@
 
     <!-- JaCoCo prepends its agent here; surefire and failsafe read it late. -->
     <argLine/>
-    <!-- Larger samples of the long tests' cases: -Pfull. -->
-    <ec2cluster.test.full>false</ec2cluster.test.full>
-    <!-- Tests tagged "ci" run under -Pci, and those tagged "full" under -Pci,full. -->
-    <test.left-out>ci,full</test.left-out>
+    <!-- The long tests have this tag, and run under -Pci. -->
+    <test.left-out>ci</test.left-out>
     <!-- Virtual machines that share a module's unit tests, and its integration tests. One each is enough for an
          engine, because three engines are built at once (.mvn/maven.config). -->
     <test.forks>1</test.forks>
@@ -499,7 +497,6 @@
               <AWS_ENDPOINT_URL>${test.aws.nowhere}</AWS_ENDPOINT_URL>
             </environmentVariables>
             <systemPropertyVariables>
-              <ec2cluster.test.full>${ec2cluster.test.full}</ec2cluster.test.full>
               <!-- Forks that shared this file of past failures would find it half written. -->
               <jqwik.database>target/jqwik-${surefire.forkNumber}</jqwik.database>
               <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
@@ -522,7 +519,6 @@
               <AWS_ENDPOINT_URL>${test.aws.nowhere}</AWS_ENDPOINT_URL>
             </environmentVariables>
             <systemPropertyVariables>
-              <ec2cluster.test.full>${ec2cluster.test.full}</ec2cluster.test.full>
               <!-- Forks that shared this file of past failures would find it half written. -->
               <jqwik.database>target/jqwik-${surefire.forkNumber}</jqwik.database>
               <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
@@ -647,17 +643,52 @@
       </build>
     </profile>
     <profile>
-      <!-- The short tests, and the long ones that run for every commit. -->
+      <!-- The long tests too, and what they need. -->
       <id>ci</id>
+      <modules>
+        <module>.ci/ring</module>
+      </modules>
       <properties>
-        <test.left-out>full</test.left-out>
+        <test.left-out/>
         <test.jvm.compiler/>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- How Java is started for a module's classes *Test and *IT. With these files .ci/ring runs the classes
+                 of all modules side by side, whereas Maven lets a module wait for those that it depends on. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>java-arguments</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <pathconvert property="classes" refid="maven.test.classpath"/>
+                    <pathconvert property="jars" refid="maven.test.classpath">
+                      <map from="${project.build.outputDirectory}" to="${project.build.directory}/${project.build.finalName}.jar"/>
+                    </pathconvert>
+                    <echo file="${project.build.directory}/Test.classpath">${classes}</echo>
+                    <echo file="${project.build.directory}/Test.options">${test.jvm.flags} ${test.jvm.compiler}</echo>
+                    <echo file="${project.build.directory}/IT.classpath">${jars}</echo>
+                    <echo file="${project.build.directory}/IT.options">${test.jvm.flags} ${it.jvm.compiler}</echo>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Formatter, warnings, Error Prone and NullAway, for the sources of all modules: mvn -Plint initialize. -->
       <id>lint</id>
       <modules>
+        <module>.ci/ring</module>
         <module>.ci/lint</module>
       </modules>
       <build>
@@ -715,14 +746,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Beside -Pci: all tests, with larger samples of their cases. -->
-      <id>full</id>
-      <properties>
-        <test.left-out/>
-        <ec2cluster.test.full>true</ec2cluster.test.full>
-      </properties>
     </profile>
     <profile>
       <!-- Beside -Plibraries: what Maven Central asks for. -->

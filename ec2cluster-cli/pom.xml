@@ -17,7 +17,6 @@
     <skipTests>${maven.test.skip}</skipTests>
     <invoker.skip>${skipTests}</invoker.skip>
     <runnable-jar.file>${project.build.directory}/ec2cluster.jar</runnable-jar.file>
-    <example.contract.skip>true</example.contract.skip>
     <runnable-jar.skip>false</runnable-jar.skip>
     <!-- The packages are built under -Ppackages, and under -Pci for the test hosts. -->
     <deb.phase>none</deb.phase>
@@ -588,12 +587,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>full</id>
-      <properties>
-        <example.contract.skip>false</example.contract.skip>
-      </properties>
-    </profile>
     <profile>
       <id>libraries</id>
       <properties>

@@ -45,7 +45,6 @@ class DemoIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void demosAtTheSameTimeShowAPrimaryAndTwoReplicasEach() throws Exception {
     Process one = demo("demo", "--directory", folder.toString());
     Process other = demo("demo", "postgres", "--directory", folder.toString());
@@ -61,7 +60,6 @@ class DemoIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void applicationKeepsItsUrlThroughAHandoverAndAFailover() throws Exception {
     String client = "redis-cli --no-auth-warning -u ";
     String guide = shell(0, LAUNCHER + " demo --keep redis");
@@ -102,7 +100,6 @@ class DemoIT {
   @ParameterizedTest
   @MethodSource("engines")
   @Tag("ci")
-  @Tag("full")
   void deletedDemoIsStoppedButNotAShellInIt(String engine) throws Exception {
     String demo = LAUNCHER + " demo " + engine;
     shell(0, demo + " --keep");
@@ -126,7 +123,6 @@ class DemoIT {
     "here, /nope, found no such directory"
   })
   @Tag("ci")
-  @Tag("full")
   void unusablePlaceIsRefusedBeforeAnythingIsMade(String name, String below, String why)
       throws Exception {
     Path place = Files.createDirectory(folder.resolve(name));
@@ -208,7 +204,6 @@ class DemoIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void demoOfEtcdReplacesAKilledMemberAndIsStoppedLater() throws Exception {
     Process demo = demo("demo", "etcd", "--keep");
     List<String> lines = linesOf(demo);
@@ -228,7 +223,6 @@ class DemoIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void interruptedDemoOfEtcdLeavesNothing() throws Exception {
     Process demo = demo("demo", "etcd", "--directory", folder.toString());
     BufferedReader reader = reader(demo);
@@ -251,7 +245,6 @@ class DemoIT {
   @ParameterizedTest
   @MethodSource("signals")
   @Tag("ci")
-  @Tag("full")
   void interruptedDemoLeavesNothing(String signal, int exitCode) throws Exception {
     Process demo = demo("demo", "--directory", folder.toString());
     BufferedReader reader = reader(demo);

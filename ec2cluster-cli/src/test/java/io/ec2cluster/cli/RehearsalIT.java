@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 @Tag("ci")
-@Tag("full")
 class RehearsalIT {
   /** The server is told by its name; its certificate is checked; both sides have all they need. */
   private static final List<String> OF_HTTPS =

@@ -16,16 +16,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Each guarantee of {@code docs/reference/guarantees.md} names tests, and these run for every
- * commit.
- */
+/** Each guarantee of {@code docs/reference/guarantees.md} names tests, and these run. */
 class GuaranteesTest {
   /** A paragraph that begins in bold, and the list below it. */
   private static final Pattern GUARANTEE = Pattern.compile("(?m)^\\*\\*.*\\n(\\n(- .*\\n)+)?");
 
   private static final Pattern TEST = Pattern.compile("`([A-Z]\\w+)(?:\\.(\\w+))?`");
-  private static final Pattern LEFT_OUT = Pattern.compile("Tag\\(\"full\"\\)|@Disabled");
+  private static final Pattern LEFT_OUT = Pattern.compile("@Disabled");
 
   @Test
   void everyGuaranteeHasConditionsLimitsAndATest() throws IOException {
@@ -45,7 +42,7 @@ class GuaranteesTest {
   }
 
   @Test
-  void noTestOfAGuaranteeIsLeftToTheFullRun() throws IOException {
+  void noTestOfAGuaranteeIsLeftOut() throws IOException {
     List<MatchResult> tests =
         Document.read("reference/guarantees.md")
             .text()

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +20,6 @@ import software.amazon.awssdk.services.s3.model.ObjectCannedACL;
  */
 @OnHosts
 @Timeout(1500)
-@Tag("full")
 class EarlierStackIT {
   private static final Engine ENGINE = Engine.POSTGRES;
 

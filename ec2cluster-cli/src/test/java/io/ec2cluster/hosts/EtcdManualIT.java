@@ -6,7 +6,6 @@ import io.ec2cluster.testing.standin.MotoServer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
@@ -15,7 +14,6 @@ import software.amazon.awssdk.services.autoscaling.model.Instance;
 /** etcd by the manual. */
 @OnHosts
 @Timeout(600)
-@Tag("full")
 class EtcdManualIT {
   private static final String GROUP = "etcd-prod";
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -69,7 +68,6 @@ class EtcdTemplateIT {
   }
 
   @Test
-  @Tag("full")
   void anOperatorRaisesTheQuotaOfAStack() throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("etcd-config")) {
       Host node = stack(vpc, vpc.launch("client"), 1).launch(DATA).get(0);
@@ -86,7 +84,6 @@ class EtcdTemplateIT {
   }
 
   @Test
-  @Tag("full")
   void oneCommandRecoversFromTheLossOfTwoOfThreeHosts() throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("etcd-recover")) {
       Host client = vpc.launch("client");
@@ -112,7 +109,6 @@ class EtcdTemplateIT {
 
   /** An archive in S3 stands for the volume that is kept. */
   @Test
-  @Tag("full")
   void newNodeWaitsForTheDataOfTheLastMember() throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("etcd-kept-volume")) {
       Host client = vpc.launch("client");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
@@ -12,7 +11,6 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 /** The creation of a stack fails, leaves its logs, and spoils nothing for the next one. */
 @OnHosts
 @Timeout(1500)
-@Tag("full")
 class FailedCreationIT {
   private static final Engine ENGINE = Engine.POSTGRES;
   private static final String GROUP = " --log-group-name /ec2cluster/maindb";

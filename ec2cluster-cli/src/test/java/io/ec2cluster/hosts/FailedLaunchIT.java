@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node of a template whose set-up fails tells its stack and its group. */
 @OnHosts
 @Timeout(300)
-@Tag("full")
 class FailedLaunchIT {
   @Test
   void jarWithoutUnitsIsNamed(@TempDir Path folder) throws IOException, InterruptedException {

@@ -6,14 +6,12 @@ import io.ec2cluster.hosts.Application.Row;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A machine loses power during its promotion, and boots with the shipped units. */
 @OnHosts
-@Tag("full")
 @Timeout(1500)
 class InterruptedPromotionIT {
   /** That means starting a primary through the unit with the boot guard. */

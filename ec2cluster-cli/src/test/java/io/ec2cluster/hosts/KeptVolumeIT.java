@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -16,7 +15,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @OnHosts
 @Timeout(900)
-@Tag("full")
 class KeptVolumeIT {
   private static final String PASSWORD = "<(echo " + Stack.APPLICATION_PASSWORD + ")";
   private static final String VOLUME = "s3://programs/volume.tar";

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * old one: pgbench its PgBouncer, one application its name, and another its URL for the driver.
  */
 @OnHosts
-@Tag("full")
+@Tag("examples")
 @Timeout(2400)
 class MigrationUpgradeIT {
   private static final String SENDERS =

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A stack on Debian 12 is updated so that its next instance gets Debian 13. */
 @OnHosts
 @Timeout(1500)
-@Tag("full")
 class OtherReleaseIT {
   private static final String REFUSAL = " has PostgreSQL 15, and this node has 17 ";
 

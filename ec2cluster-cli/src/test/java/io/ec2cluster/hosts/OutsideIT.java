@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Timeout;
 
 /** What is no member: the manual's Spring Boot application, and the command on its host. */
 @OnHosts
+@Tag("examples")
 @Timeout(1800)
 class OutsideIT {
   @Test
-  @Tag("full")
   void theApplicationKeepsWritingUntilAllFirstNodesAreGone()
       throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("outside")) {

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the installation of a package does to a running agent. */
 @OnHosts
-@Tag("full")
 @Timeout(900)
 class PackageUpgradeIT {
   private static final String INSTALL = "/var/lib/dpkg/info/ec2cluster.postinst configure 2>&1";

@@ -6,14 +6,12 @@ import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 
 /** Three nodes from the template, whose application does not notice planned work. */
 @OnHosts
-@Tag("full")
 @Timeout(3000)
 class PlannedWorkIT {
   private static final int HANDOVERS = Sample.EXHAUSTIVE ? 10 : 2;

@@ -7,14 +7,12 @@ import io.ec2cluster.hosts.Application.Row;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The template's backups in S3 bring back a dropped table, and then a cluster that is gone. */
 @OnHosts
 @Timeout(1500)
-@Tag("full")
 @TurnOf(Engine.POSTGRES)
 class PostgresBackupsIT {
   private static final Engine ENGINE = Engine.POSTGRES;

@@ -9,11 +9,9 @@ import java.time.Instant;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-@Tag("full")
 @TurnOf(Engine.POSTGRES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PostgresClientsIT extends CommonClients {

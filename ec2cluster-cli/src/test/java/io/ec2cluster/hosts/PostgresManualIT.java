@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -30,7 +29,6 @@ class PostgresManualIT extends ByManual {
   }
 
   @Test
-  @Tag("full")
   void aBrokenConfigurationStopsNeitherAnAgentNorATakeoverNorABoot() {
     Host first = cluster.awaitAll();
     cluster.configure("broken: [\n");
@@ -54,7 +52,6 @@ class PostgresManualIT extends ByManual {
 
   /** The start of a unit that is skipped would succeed, and nobody would look. */
   @Test
-  @Tag("full")
   void aBrokenConfigurationWithoutACopyFailsTheStartOfTheServersUnit() {
     Host replica = cluster.nodesBut(cluster.awaitAll()).get(0);
     replica.run("echo 'broken: [' >>" + Manual.CONFIGURATION);
@@ -71,7 +68,6 @@ class PostgresManualIT extends ByManual {
   }
 
   @Test
-  @Tag("full")
   void aNewReplicaCopiesTheSuccessorOfAPrimaryThatDiesDuringItsCopy() {
     Host first = cluster.awaitAll();
     Host fresh = cluster.nodesBut(first).get(0);
@@ -103,7 +99,6 @@ class PostgresManualIT extends ByManual {
   }
 
   @Test
-  @Tag("full")
   void nobodyTakesOverWithoutTheCommitsThatARebootedReplicaHasYetToReplay()
       throws InterruptedException {
     Host first = cluster.awaitAll();
@@ -145,7 +140,6 @@ class PostgresManualIT extends ByManual {
    * the last test, because commits are asynchronous from here on.
    */
   @Test
-  @Tag("full")
   @Order(Integer.MAX_VALUE)
   void aFormerPrimaryComesBackThoughItsSuccessorDiesRightAfterTheRewind() {
     cluster.awaitAll();

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Debian's unit of Postgres, with our drop-in. */
 @OnHosts
-@Tag("full")
 @Timeout(900)
 class PostgresUnitIT {
   /** Without the drop-in's signal, only some of these stops hang. */

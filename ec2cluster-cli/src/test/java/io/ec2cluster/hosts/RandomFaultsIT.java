@@ -5,7 +5,6 @@ import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -18,7 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * how many schedules each cluster meets.
  */
 @OnHosts
-@Tag("full")
 @Timeout(value = 12, unit = TimeUnit.HOURS)
 class RandomFaultsIT {
   private static final int SCHEDULES =

@@ -3,7 +3,6 @@ package io.ec2cluster.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import software.amazon.awssdk.services.rds.RdsClient;
@@ -11,7 +10,6 @@ import software.amazon.awssdk.services.rds.RdsClient;
 /** {@code rds run} as the package's unit, beside the distribution's HAProxy. */
 @OnHosts
 @Timeout(600)
-@Tag("full")
 class RdsServiceIT {
 
   private static final String UNIT = "ec2cluster-rds.service";

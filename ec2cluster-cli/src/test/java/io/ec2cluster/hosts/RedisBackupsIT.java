@@ -3,14 +3,12 @@ package io.ec2cluster.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The template's backups and the answers to Sentinel's clients, under the shipped units. */
 @OnHosts
 @Timeout(1200)
-@Tag("full")
 @TurnOf(Engine.REDIS)
 class RedisBackupsIT {
   private static final Engine ENGINE = Engine.REDIS;

@@ -1,9 +1,7 @@
 package io.ec2cluster.hosts;
 
 import io.ec2cluster.e2e.clients.Client;
-import org.junit.jupiter.api.Tag;
 
-@Tag("full")
 @TurnOf(Engine.REDIS)
 class RedisClientsIT extends CommonClients {
   RedisClientsIT() {

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Redis by the manual. */
-@Tag("full")
 @TurnOf(Engine.REDIS)
 class RedisManualIT extends ByManual {
   private static final String SIGNAL =

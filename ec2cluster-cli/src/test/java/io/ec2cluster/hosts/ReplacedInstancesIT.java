@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
  * the exhaustive run it loses every instance in turn.
  */
 @OnHosts
-@Tag("full")
 @Timeout(2400)
 class ReplacedInstancesIT {
   private static final String PASSWORD = "of-the-shop";

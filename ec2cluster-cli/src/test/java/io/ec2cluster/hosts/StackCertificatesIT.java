@@ -12,14 +12,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stacks with {@code Certificates=yes}, and a client that verifies. */
 @OnHosts
-@Tag("full")
 @Timeout(900)
 class StackCertificatesIT {
   private static final String PRIMARY = "primary." + Stack.NAME + "." + Vpc.ZONE;

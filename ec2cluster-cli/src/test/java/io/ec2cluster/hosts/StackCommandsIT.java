@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** {@code ec2cluster stack} on a laptop, with nodes that boot from the user data. */
 @OnHosts
-@Tag("full")
 @Timeout(1800)
 class StackCommandsIT {
   /** Notes each row that is confirmed, until the file {@code stop} exists. */
@@ -72,7 +70,6 @@ class StackCommandsIT {
   }
 
   @Test
-  @Tag("full")
   void tryHandsOverAndLeavesNothing() throws IOException, InterruptedException {
     try (Vpc vpc = new Vpc("try");
         StackHosts hosts = new StackHosts(vpc)) {

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A new stack starts from the backups of another, by its parameters alone. */
 @OnHosts
 @Timeout(1200)
-@Tag("full")
 class StackFromBackupsIT {
   @Test
   @TurnOf(Engine.POSTGRES)

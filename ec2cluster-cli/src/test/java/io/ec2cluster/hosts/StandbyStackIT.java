@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A stack follows another by its parameters alone, and replaces it after a loss of power. */
 @OnHosts
-@Tag("full")
 @Timeout(1500)
 class StandbyStackIT {
   private static final Engine ENGINE = Engine.POSTGRES;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.hosts.AwsGateway.Service;
 import java.io.IOException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.Test;
  * reach.
  */
 @OnHosts
-@Tag("full")
 class TableOutageIT {
   private static final String SERVES = "curl -fs localhost:8008/primary";
 

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +24,6 @@ class TerraformIT {
   }
 
   @Test
-  @Tag("full")
   @TurnOf(Engine.REDIS)
   void redisFailsOver(@TempDir Path folder) throws IOException, InterruptedException {
     failsOver(Engine.REDIS, folder);

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
  * their distribution's, and Debian 13's in the place of the PostgreSQL project's.
  */
 @OnHosts
-@Tag("full")
 @Timeout(2400)
 class UpgradedStackIT {
   private static final String PAGE = "operate/major-upgrade.md";

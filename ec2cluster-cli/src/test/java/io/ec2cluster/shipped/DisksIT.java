@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * namespace that ends with each line.
  */
 @Tag("ci")
-@Tag("full")
 class DisksIT {
   private static final Path PROGRAM = Path.of("deploy/systemd/ec2cluster-disks").toAbsolutePath();
   private static final String MOUNTED = "unshare --mount sh -ec 'mount -o loop volume data; %s'";

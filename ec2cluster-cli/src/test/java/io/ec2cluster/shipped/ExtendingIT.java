@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the jar that is shipped: from the folder of plug-ins and on the class path.
  */
 @Tag("ci")
+@Tag("examples")
 @Timeout(180)
 class ExtendingIT {
   private static final Path BUILT =
@@ -83,7 +84,6 @@ class ExtendingIT {
   }
 
   @Test
-  @Tag("full")
   void onTheClassPathTheEngineIsFoundAndWorksToo() throws Exception {
     ProcessResult engines = run(document.commands().get(1));
     ProcessResult init =

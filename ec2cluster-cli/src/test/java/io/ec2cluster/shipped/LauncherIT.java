@@ -141,7 +141,6 @@ class LauncherIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void archiveHasWhatAStartOnEc2Loads() throws Exception {
     LoopbackCertificate certificate = new LoopbackCertificate(folder);
     Path loaded = folder.resolve("loaded.txt");
@@ -209,7 +208,6 @@ class LauncherIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void archiveIsMadeOnRequestAndReplacedWhereItDoesNotFit() throws Exception {
     Checkout checkout = Checkout.in(folder).withJar();
 
@@ -269,7 +267,6 @@ class LauncherIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void archiveIsMadeBesideTheJarAlthoughThisUserHasOne() throws Exception {
     Checkout checkout = Checkout.in(folder).withJar();
     Map<String, String> make =
@@ -286,7 +283,6 @@ class LauncherIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void manyFirstRunsAtOnceMakeOneArchiveInTheBackground() throws Exception {
     Checkout checkout = Checkout.in(folder).withJar();
     Path cache = folder.resolve("cache");

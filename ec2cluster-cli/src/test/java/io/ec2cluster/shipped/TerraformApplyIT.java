@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Terraform module with a load balancer against moto, from the first apply to the destroy. */
 @Tag("ci")
-@Tag("full")
 @Timeout(1200)
 class TerraformApplyIT {
   private static final String ARGUMENTS =

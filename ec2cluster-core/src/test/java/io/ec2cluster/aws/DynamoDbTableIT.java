@@ -37,7 +37,6 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
 /** Over the real SDK client, HTTP and DynamoDB Local. */
 @Tag("ci")
-@Tag("full")
 class DynamoDbTableIT extends RecordTableContract {
   private static final DynamoDbLocal DYNAMO_DB = DynamoDbLocal.start();
   private static final AtomicInteger TABLES = new AtomicInteger();

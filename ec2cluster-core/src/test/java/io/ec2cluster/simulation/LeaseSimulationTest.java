@@ -3,6 +3,7 @@ package io.ec2cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.ec2cluster.testing.standin.Sample;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.TestReporter;
 class LeaseSimulationTest {
   private static final long FIRST_SEED = Long.getLong("ec2cluster.sim.seed", 20260101L);
   private static final long SEEDS = Long.getLong("ec2cluster.sim.seeds", 400L);
-  private static final long OTHERS = 9_600;
+  private static final long OTHERS = Sample.number(800, 9_600);
 
   @Test
   void neverTwoHoldersWhateverIsLostOrLate(TestReporter reporter) {
@@ -29,10 +30,10 @@ class LeaseSimulationTest {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void theRulesHoldInEveryOtherSchedule(TestReporter reporter) {
-    run(FIRST_SEED + SEEDS, OTHERS, false, reporter);
-    run(FIRST_SEED + SEEDS, OTHERS, true, reporter);
+    long first = FIRST_SEED + SEEDS + Sample.before(OTHERS);
+    run(first, OTHERS, false, reporter);
+    run(first, OTHERS, true, reporter);
   }
 
   private static void run(long first, long count, boolean election, TestReporter reporter) {

@@ -48,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What {@code doctor} finds, with a real HAProxy, a real supervisord, and the stand-in of AWS. */
 @Tag("ci")
 @Timeout(120)
-@Tag("full")
 class DoctorIT {
   private static final String BALANCERS = "load balancers";
   private static final String EARLIER = "earlier restart";

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts behind a real HAProxy with several backends, on a machine that may be shut down. */
 @Tag("ci")
-@Tag("full")
 @Timeout(120)
 class OrdinaryLifeIT {
   private final List<Ec2Cluster> clusters = new ArrayList<>();

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("ci")
 @Timeout(300)
-@Tag("full")
 class AdoptionIT {
   private static final Map<String, String> NODES =
       Map.of("i-1", "127.79.0.1", "i-2", "127.79.0.2", "i-3", "127.79.0.3");

@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A real member whose database is full. */
 @Tag("ci")
 @Timeout(120)
-@Tag("full")
 class AlarmIT {
   private static final String A = "127.80.0.1";
 

@@ -22,14 +22,14 @@ public record BuiltEtcd(Path etcd, Path etcdutl) {
   public static final String V3_6 = "3.6.16";
   public static final String V3_7 = "3.7.5";
 
-  /** The servers that no package has. A build takes minutes, so only the full run uses them. */
+  /** The servers that no package has. A build takes minutes. */
   public static Stream<Path> built() {
     return Stream.of(V3_5, V3_6).map(version -> version(version).etcd());
   }
 
-  /** The packaged server, and in the full run a sample of the built ones too. */
+  /** The packaged server, and a sample of the built ones too. */
   public static Stream<Path> packagedAndBuilt() {
-    List<String> versions = Sample.FULL ? Sample.oneOf(List.of(V3_6, V3_7, V3_5)) : List.of();
+    List<String> versions = Sample.oneOf(List.of(V3_6, V3_7, V3_5));
     return Stream.concat(
         Stream.of(RealEtcd.packaged()), versions.stream().map(version -> version(version).etcd()));
   }

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The members' arguments in the cluster's configuration, with real etcd. */
 @Tag("ci")
-@Tag("full")
 @Timeout(400)
 class ConfigApplyIT {
   private static final String A = "127.82.0.1";

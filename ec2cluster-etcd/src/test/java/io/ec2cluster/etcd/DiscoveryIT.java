@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("ci")
 @Timeout(300)
-@Tag("full")
 class DiscoveryIT {
   static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
   private static final String SERVER = "127.73.0.53";

@@ -123,7 +123,6 @@ class EtcdApiIT {
 
   @ParameterizedTest
   @MethodSource("io.ec2cluster.etcd.BuiltEtcd#built")
-  @Tag("full")
   void newerVersionsDoNotListMembersWithoutAQuorum(Path binary, @TempDir Path directory)
       throws InterruptedException {
     try (RealEtcd etcd = new RealEtcd(directory, binary)) {

@@ -59,7 +59,6 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 @Tag("ci")
 @ExtendWith(MotoExtension.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("full")
 class EtcdPolicyIT {
   private static final String REGION = "eu-west-1";
   private static final Set<String> UNKNOWN_TO_MOTO =

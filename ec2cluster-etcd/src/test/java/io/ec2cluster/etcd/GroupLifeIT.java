@@ -36,7 +36,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * moto knows no waiting instances, and moto's DynamoDB for the records.
  */
 @Tag("ci")
-@Tag("full")
 @ExtendWith(MotoExtension.class)
 @Timeout(300)
 class GroupLifeIT {
@@ -195,7 +194,6 @@ class GroupLifeIT {
 
   /** Each command runs as the agent of its instance would run it. */
   @Test
-  @Tag("full")
   void everyMemberIsUpgradedFromOnePlaceOverSystemsManager(@TempDir Path directory)
       throws IOException, InterruptedException {
     String cloud =

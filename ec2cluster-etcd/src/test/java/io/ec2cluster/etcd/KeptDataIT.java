@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Real members whose data comes back at other addresses. */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 class KeptDataIT {
   private static String address(int node) {

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The real agent on many nodes over a simulated etcd, by seeds, on all processors: 300 of them, and
- * 19,700 more in five shares where all tests run. {@code -Dec2cluster.sim.seeds=N} runs as many,
- * {@code -Dec2cluster.sim.seed=S} replays from one.
+ * a sample of others as a long test. {@code -Dec2cluster.sim.seeds=N} runs as many, {@code
+ * -Dec2cluster.sim.seed=S} replays from one.
  */
 class MembershipSimulationTest {
   private static final long FIRST = Long.getLong("ec2cluster.sim.seed", 1);
   private static final long COUNT = Long.getLong("ec2cluster.sim.seeds", 300);
-  private static final long OTHERS = Sample.number(800, 3_000, 19_700);
+  private static final long OTHERS = Sample.number(800, 19_700);
   private static final int STEPS = 200;
   private static final int CALM_ROUNDS = 500;
   private static final int LOST_ROUNDS = 20;
@@ -60,7 +60,7 @@ class MembershipSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule() {
-    runAll(FIRST + COUNT, OTHERS);
+    runAll(FIRST + COUNT + Sample.before(OTHERS), OTHERS);
   }
 
   private static void runAll(long first, long count) {
@@ -76,7 +76,6 @@ class MembershipSimulationTest {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void fiftyThatBeginAtTheSameTimeAreOneCluster() {
     Seen seen =
         onAllProcessors(LongStream.rangeClosed(1, LARGE_COUNT), seed -> Seen.of(runLarge(seed)));

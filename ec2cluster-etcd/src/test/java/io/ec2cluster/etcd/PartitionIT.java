@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * besides the network, the back end, they reach all the time.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class PartitionIT {
   private static final int NODES = 3;

@@ -70,7 +70,6 @@ class RecoverIT {
   }
 
   @Test
-  @Tag("full")
   void theNewestSurvivorCountsThoughItAndTheCommandAreKilled()
       throws IOException, InterruptedException {
     Map<String, String> all = Map.of("i-1", A, "i-2", B, "i-3", C, "i-4", D);
@@ -109,7 +108,6 @@ class RecoverIT {
   }
 
   @Test
-  @Tag("full")
   void aSilentMajorityIsGivenUpOnlyByNameAndJoinsWhenItWakes()
       throws IOException, InterruptedException {
     Map<String, String> all = Map.of(A, A, B, B, C, C);
@@ -132,7 +130,6 @@ class RecoverIT {
   }
 
   @Test
-  @Tag("full")
   void theOldDataServesIfTheSourceIsLostBeforeAnyoneHasJoined()
       throws IOException, InterruptedException {
     try (NodeFixture fixture = new NodeFixture(directory, "size: 2")) {
@@ -155,7 +152,6 @@ class RecoverIT {
   }
 
   @Test
-  @Tag("full")
   void corruptDataAndKeysOfTheOldApiAreNotPassedOverInSilence()
       throws IOException, InterruptedException {
     try (NodeFixture fixture = new NodeFixture(directory, "size: 2\n  extra-args: [--enable-v2]")) {
@@ -173,7 +169,6 @@ class RecoverIT {
 
   @ParameterizedTest
   @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndBuilt")
-  @Tag("full")
   void withTlsAndUsers(Path etcd) throws IOException, InterruptedException {
     new TestAuthority(directory, "ca")
         .issue(

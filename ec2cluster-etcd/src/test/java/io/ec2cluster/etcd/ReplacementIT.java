@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members of real etcd that are lost, with their disks and without, while a client writes. */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 class ReplacementIT {
   private static String address(int node) {
@@ -104,7 +103,6 @@ class ReplacementIT {
   }
 
   @ParameterizedTest
-  @Tag("ci")
   @ValueSource(ints = {0, 10_000})
   void aMemberWhoseLogIsDamagedIsReplaced(int place, @TempDir Path directory)
       throws IOException, InterruptedException {

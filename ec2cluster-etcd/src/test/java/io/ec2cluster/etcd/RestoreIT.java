@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots, restore and refound, with real etcd. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class RestoreIT {
   private static final String A = "127.75.0.11";
@@ -144,7 +143,6 @@ class RestoreIT {
 
   /** The usual way on EC2: the data has a volume of its own, here by a bind mount. */
   @Test
-  @Tag("ci")
   void aMountPointIsRestoredIntoAndKeepsItsOldData() throws IOException, InterruptedException {
     Path volume = Files.createDirectories(directory.resolve("volume"));
     Path snapshot = directory.resolve("first.snapshot");
@@ -183,7 +181,6 @@ class RestoreIT {
   }
 
   @Test
-  @Tag("full")
   void newerEtcdIsRestoredByItsOwnTool() throws IOException, InterruptedException {
     Path snapshot = directory.resolve("new.snapshot");
     Path binary = BuiltEtcd.version(BuiltEtcd.V3_6).etcd();
@@ -239,7 +236,6 @@ class RestoreIT {
 
   /** Started without a quorum, its etcd does not even answer which cluster it belongs to. */
   @Test
-  @Tag("full")
   void aSurvivorThatWasRestartedJoinsTheRestoredCluster() throws IOException, InterruptedException {
     String snapshot = directory.resolve("first.snapshot").toString();
     try (NodeFixture fixture = new NodeFixture(directory, "size: 3")) {

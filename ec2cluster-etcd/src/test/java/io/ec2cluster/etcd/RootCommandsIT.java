@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that run as root beside a service that runs as another user. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class RootCommandsIT {
   private static final String A = "127.87.0.1";

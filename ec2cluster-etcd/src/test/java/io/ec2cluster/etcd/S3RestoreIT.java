@@ -29,7 +29,6 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 @Tag("ci")
 @Timeout(300)
 @ExtendWith(MotoExtension.class)
-@Tag("full")
 class S3RestoreIT {
   private static final String REGION = "eu-west-1";
   private static final String A = "127.75.0.21";

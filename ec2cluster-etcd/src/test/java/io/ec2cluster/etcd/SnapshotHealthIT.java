@@ -13,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Scheduled snapshots that fail, with real etcd. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class SnapshotHealthIT {
   private static final String A = "127.75.0.41";

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How nodes stop and leave, with real etcd. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class StopIT {
   private static final String A = "127.74.0.1";

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a service tells systemd, and how long that waits for it. */
 @Tag("ci")
-@Tag("full")
 @Timeout(120)
 class SystemdIT {
   private static final Path UNIT =

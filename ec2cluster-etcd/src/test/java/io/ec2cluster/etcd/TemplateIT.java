@@ -51,7 +51,6 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 /** The template of the documentation: linted, and made into a stack by moto. */
 @Tag("ci")
 @ExtendWith(MotoExtension.class)
-@Tag("full")
 class TemplateIT {
   private static final Path TEMPLATE =
       Path.of("..", "ec2cluster-cli", "deploy", "cloudformation", "etcd.yaml");

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code etcd run} over TLS, with real etcd and certificates of openssl's. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class TlsRunIT {
   private static final String A = "127.75.0.1";
@@ -152,7 +151,6 @@ class TlsRunIT {
   }
 
   @Test
-  @Tag("full")
   void newerEtcdAsksForUsersAlike() throws IOException, InterruptedException {
     tryUsers(BuiltEtcd.version(BuiltEtcd.V3_6).etcd());
   }

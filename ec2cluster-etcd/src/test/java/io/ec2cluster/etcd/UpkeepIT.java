@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real clusters that become sound again without a person. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class UpkeepIT {
   private static final Map<String, String> NODES =

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
 
 /** {@code postgres.hba}, {@code users} and {@code databases} with real servers. */
 @Tag("ci")
-@Tag("full")
 class ApplicationsIT {
   private static final String PASSWORD = "p a's:s\\word" + TestSecrets.MARK;
   private static final String LINE = "host app app 127.0.0.0/8 scram-sha-256";

@@ -50,7 +50,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void aReplicaRefusesWhatWouldFailOnlyOnThePrimary() {
     Node primary = with(first, "wal_level", "logical");
     Node replica = with(second, "wal_level", "logical");
@@ -83,7 +82,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void onlyALaterLineOverridesASetting() {
     init(first, 0);
     // initdb has written its own value into postgresql.conf.
@@ -119,7 +117,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void aCrashedReplicaAndAFreshCopyKeepTheirOwnSettingsAndLines() {
     init(first, 0);
     init(with(second, "work_mem", "7MB"), 0);
@@ -150,7 +147,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void commandsTakeBackWhatFailsAndABootTriesNothing() throws IOException {
     init(first, 0);
 
@@ -176,7 +172,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void aRestartByHandCountsAndSettingsThatWorkNoMoreGiveWay() throws IOException {
     init(first, 0);
     Node larger = with(first, "shared_buffers", "24MB");
@@ -196,7 +191,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void aReadOnlyDefaultWithAnExemptRoleOutlastsACrashAndAPromotion() {
     String setting = "default_transaction_read_only";
     init(first, 0);
@@ -220,7 +214,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void aHandoverThatIsTakenBackHasTriedNothing() {
     init(first, 0);
     Node edited = with(first, LOCKS_OUT, "missing");
@@ -237,7 +230,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void withoutANoteAPromotionKeepsWhatIsWritten() throws IOException {
     init(first, 0);
     init(with(second, "work_mem", "7MB"), 0);
@@ -292,7 +284,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void anArchiveThatIsTurnedOffIsNamedUntilTheRestart() {
     Node archiving = with(first, "archive_mode", "on", "archive_command", "true");
     init(archiving, 0);

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster as Debian's package makes it, below a root of the test's own. */
 @Tag("ci")
-@Tag("full")
 class DebianLayoutIT {
   private static final String NAME = "ec2test";
 

@@ -187,7 +187,6 @@ class DriverIT {
   }
 
   @Test
-  @Tag("full")
   void aFrozenServerLosesItsConnectionsAndAMerelyUnhealthyOneDoesNot() throws Exception {
     try (SilentRelay toReplica = new SilentRelay(replicas.get(0).host(), cluster.port())) {
       Member frozen = new Member("i-1", "127.0.0.1", toReplica.port());

@@ -187,7 +187,6 @@ class LateDnsIT {
   }
 
   @Test
-  @Tag("full")
   void replicaThatTheNameHasLedToAnotherReplicaTurnsToThePrimary() {
     Node third = cluster.node(13);
     assertThat(cluster.init(third).outcome()).isEqualTo(Outcome.DONE);

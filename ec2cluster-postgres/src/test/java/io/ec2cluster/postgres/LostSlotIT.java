@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Slots that no longer keep what they were made for, because a replica was away for too long. */
 @Tag("ci")
-@Tag("full")
 class LostSlotIT {
   /** Enough for a copy on a busy machine, and less than {@link #writeMuch} writes. */
   private static final Map<String, String> LITTLE_LOG =

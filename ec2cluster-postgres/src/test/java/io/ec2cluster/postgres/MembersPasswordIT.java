@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** A change of the members' password without agents, one run after the other. */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 class MembersPasswordIT {
   private static final String VERIFIER =

@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Migrations that are refused or disturbed, on real servers. */
 @Tag("ci")
-@Tag("full")
 class MigrationFaultsIT {
   private static final String COUNT = "SELECT count(*) FROM orders";
 

@@ -63,7 +63,6 @@ class MigrationIT {
   }
 
   @Test
-  @Tag("full")
   void clientsGoForthAndBackAndForthAgain() {
     servers.useSuperuser();
     servers.sql(
@@ -101,7 +100,6 @@ class MigrationIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"--reverse", "--offline"})
-  @Tag("full")
   void defaultsOfTheOwnerChangeNoValue(String method) {
     servers.useSuperuser();
     servers.asApp(
@@ -132,7 +130,6 @@ class MigrationIT {
   }
 
   @Test
-  @Tag("full")
   void superuserRunsNoFunctionOfAUserOnTheSourceAndThoseOfTheCopyAreNamed() {
     servers.useSuperuser();
     servers.asApp(
@@ -174,7 +171,6 @@ class MigrationIT {
   }
 
   @Test
-  @Tag("full")
   void recordIsNotKeptInASchemaOfAUser() {
     servers.sql(
         servers.target,
@@ -185,7 +181,6 @@ class MigrationIT {
   }
 
   @Test
-  @Tag("full")
   void offlineMoveTakesWhatReplicationRefuses() {
     servers.asApp(
         servers.source,
@@ -214,7 +209,6 @@ class MigrationIT {
   }
 
   @Test
-  @Tag("full")
   void oddNamesAndEveryKindOfRelationArrive() {
     String database = "it's \"ö\" a=b\\ :c/?%s";
     servers.sql(
@@ -273,7 +267,6 @@ class MigrationIT {
 
   /** Some systems create a role for each user who logs in, which must not spoil the copy. */
   @Test
-  @Tag("full")
   void rolesAreBroughtUpToDateAtTheSwitchAndGainNoPowerOverTheNode() {
     servers.useSuperuser();
     servers.sql(
@@ -305,7 +298,6 @@ class MigrationIT {
   }
 
   @Test
-  @Tag("full")
   void chosenDatabaseReplacesAnEmptyOneOverTlsWithAPasswordThatChanges() {
     Path certificate = servers.source.data().resolve("server.crt");
     String request =
@@ -347,7 +339,6 @@ class MigrationIT {
   }
 
   @Test
-  @Tag("full")
   void dryRunsChangeNothingAndAnAbortLeavesTheSourceAsItWas() {
     MigrateEndOptions plain = new MigrateEndOptions(Optional.empty(), false);
     servers.run(servers.target, "start", servers.startOptions(), true).orThrow();

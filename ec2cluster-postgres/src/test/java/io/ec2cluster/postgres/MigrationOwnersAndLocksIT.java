@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A move keeps what no dump has, and needs no more locks than the servers have. */
 @Tag("ci")
-@Tag("full")
 class MigrationOwnersAndLocksIT {
   private static final String OWNERS =
       """

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Migrations between servers that have physical replicas. */
 @Tag("ci")
-@Tag("full")
 class MigrationReplicasIT {
   private static final Duration SHORT = Duration.ofSeconds(8);
 

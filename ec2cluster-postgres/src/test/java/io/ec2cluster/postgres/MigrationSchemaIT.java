@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Migrations of schemas as applications have and change them, on real servers. */
 @Tag("ci")
-@Tag("full")
 class MigrationSchemaIT {
   /** Changes if the table is copied again. */
   private static final String STAMP = "SELECT xmin FROM orders WHERE id = 500";

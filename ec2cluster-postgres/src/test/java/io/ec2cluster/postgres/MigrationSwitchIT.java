@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The comparison of the rows, and what would differ for applications, on real servers. */
 @Tag("ci")
-@Tag("full")
 class MigrationSwitchIT {
   private final MigrationServers servers = new MigrationServers();
   private final Node source = servers.source;

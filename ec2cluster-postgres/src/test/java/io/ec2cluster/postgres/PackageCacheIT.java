@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** Real packages of the distribution, on a machine whose own PostgreSQL is out of sight. */
 @Tag("ci")
-@Tag("full")
 class PackageCacheIT {
   private static final String USER = TestCluster.serverUser();
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Tag;
 
 /** A node with a real server, and a real primary beside it for the roles that need one. */
 @Tag("ci")
-@Tag("full")
 class PostgresContractIT extends RoleEngineContract {
   private final TestCluster cluster = new TestCluster();
   private final Path kept = cluster.ownedFolder("node1");

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 
 /** Init with real servers on loopback addresses, over the local back end. */
 @Tag("ci")
-@Tag("full")
 class PostgresInitIT {
   private final TestCluster cluster = new TestCluster();
 

@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Tag;
 
 /** The policy of the documentation, with real servers. */
 @Tag("ci")
-@Tag("full")
 class PostgresPolicyIT extends RolePolicyContract {
   private TestCluster cluster = new TestCluster();
 

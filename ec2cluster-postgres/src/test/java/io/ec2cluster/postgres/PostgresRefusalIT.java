@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What init refuses, and what it leaves behind when something fails. */
 @Tag("ci")
-@Tag("full")
 class PostgresRefusalIT {
   private final TestCluster cluster = new TestCluster();
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
  * that are read here have had their places since 11.
  */
 @Tag("ci")
-@Tag("full")
 class RecoveryConfIT {
   private final TestCluster cluster = new TestCluster();
 

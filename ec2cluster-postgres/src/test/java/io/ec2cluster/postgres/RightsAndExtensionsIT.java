@@ -118,7 +118,6 @@ class RightsAndExtensionsIT {
   }
 
   @Test
-  @Tag("full")
   void extensionsAreCheckedOnEveryMemberAndWaitForTheirLibraries() {
     Node node = node(11, false, settings -> settings);
     Node replica = node(12, false, settings -> settings);
@@ -156,7 +155,6 @@ class RightsAndExtensionsIT {
   }
 
   @Test
-  @Tag("full")
   void sharesFollowTheMachineEvenAfterACrashAndAreComparedAsWritten() throws Exception {
     Node node =
         cluster.node(

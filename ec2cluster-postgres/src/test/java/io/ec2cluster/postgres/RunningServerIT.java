@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What init does with a server that has run without it, as another tool leaves it. */
 @Tag("ci")
-@Tag("full")
 class RunningServerIT {
   private final TestCluster cluster = new TestCluster();
   private final Node node = cluster.at(11, cluster.ownedFolder("db").resolve("data"), s -> s);

@@ -77,7 +77,6 @@ class SessionsIT {
   }
 
   @Test
-  @Tag("full")
   void promotionGivesUpOnAServerThatRefusesItsQuestions() throws IOException {
     cluster.init(primary).orThrow();
     cluster.init(replica).orThrow();
@@ -144,7 +143,6 @@ class SessionsIT {
 
   /** Version 11 does not tell at the login whether it is a standby. */
   @Test
-  @Tag("full")
   void driverReachesAnOldStandbyAndLeavesTheSessionAsItIs() throws Exception {
     Path bin = cluster.elevenBinaries();
     Node old =

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 
 /** Which slots are dropped, on a real server. */
 @Tag("ci")
-@Tag("full")
 class SlotPruningIT {
   private static final InstanceState RUNNING =
       new InstanceState("running", OwnerLife.NOT_PROVEN, false);

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** What a replica takes over from its primary, and what not. */
 @Tag("ci")
-@Tag("full")
 class StandbySettingsIT {
   private final TestCluster cluster = new TestCluster();
   private final Node primary = cluster.node(11);

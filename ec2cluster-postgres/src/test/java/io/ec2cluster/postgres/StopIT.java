@@ -25,7 +25,6 @@ import org.postgresql.PGConnection;
 
 /** A server that is told to stop, and whose archive or replica does not answer. */
 @Tag("ci")
-@Tag("full")
 class StopIT {
   private static final Duration LIMIT = Duration.ofSeconds(15);
 

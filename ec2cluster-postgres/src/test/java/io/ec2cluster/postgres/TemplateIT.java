@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The template of the documentation. */
 @Tag("ci")
-@Tag("full")
 class TemplateIT extends GroupTemplateContract {
   TemplateIT(MotoServer moto) {
     super(moto);

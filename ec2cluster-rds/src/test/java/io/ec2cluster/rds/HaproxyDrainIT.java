@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * server is stopped in the very moment in which RDS is asked to delete it.
  */
 @Tag("ci")
-@Tag("full")
 class HaproxyDrainIT {
   private static final String CLASS = "db.t3.micro";
   private static final int ENOUGH = 100;

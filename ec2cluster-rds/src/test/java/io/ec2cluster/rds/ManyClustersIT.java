@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 
 /** Many clusters at the same moment share what RDS admits of requests. */
 @Tag("ci")
-@Tag("full")
 class ManyClustersIT {
   @Test
   void allReachTheirGoalInsideTheLimit() {

@@ -18,7 +18,6 @@ import net.jqwik.api.constraints.IntRange;
 
 /** Two sizings of one cluster at the same time: without a lock, over seeded interleavings. */
 @Tag("ci")
-@Tag("full")
 class TwoAtOnceIT {
   @Property(tries = 15, seed = "19")
   void sameDemandEndsInOneFleetForBoth(

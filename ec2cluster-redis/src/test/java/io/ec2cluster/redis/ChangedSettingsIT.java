@@ -73,7 +73,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void initTakesBackWhatFails() {
     cluster.start(first);
     expect(cluster.init(with(first, Map.of("maxclients", "many"))), 5);
@@ -89,7 +88,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void aMemoryLimitFarBelowTheDataIsRefusedBeforeAKeyIsLost() {
     cluster.start(first, second);
     for (int key = 0; key < 40; key++) {
@@ -145,7 +143,6 @@ class ChangedSettingsIT {
   }
 
   @Test
-  @Tag("full")
   void aRestartNamesWhatOnlyConfigSetHasChanged() {
     Node node = with(first, Map.of("maxmemory", "100mb"));
     expect(cluster.init(node), 0);

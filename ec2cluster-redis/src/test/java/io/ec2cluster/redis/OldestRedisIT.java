@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
  * distribution's, which is newer, as in the middle of an upgrade.
  */
 @Tag("ci")
-@Tag("full")
 class OldestRedisIT extends OtherVersionContract {
   private static final String SERVER = "/redis-server-6.2.6-v5-linux-amd64";
 

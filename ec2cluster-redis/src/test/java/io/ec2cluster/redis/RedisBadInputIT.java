@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Machines and configurations on which it cannot work: what is said, in which time. */
 @Tag("ci")
-@Tag("full")
 @Timeout(120)
 class RedisBadInputIT {
   private static final int LATE = 4;

@@ -111,7 +111,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void shutdownThatDoesNotSaveIsNoBetterUnlessTheLossIsAccepted() {
     Node primary = node(11, "save", "");
     Node replica = node(12);
@@ -125,7 +124,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void appendOnlyFileMayLackWritesUnlessEachIsSynced() {
     Node primary = node(11, "appendonly", "yes");
     Node replica = node(12);
@@ -145,7 +143,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void lonePrimaryComesBackFromItsLastSnapshot() {
     Node primary = node(11);
     writeBeyondTheSnapshot(primary);
@@ -178,7 +175,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void silentReplicaHoldsUpACrashedPrimaryEvenOutsideOfThePoolButNotAStoppedOne() {
     Node primary = node(11);
     Node replica = node(12);
@@ -195,7 +191,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void aSuccessorWithASnapshotNamesTheWayPastTwoFormerPrimaries() {
     Node first = node(11);
     Node second = node(12);
@@ -223,7 +218,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void theAdviceFindsTheNewerKeysOfAFormerPrimaryThatHasRejoinedUnnoted() {
     Node former = node(11);
     Node successor = node(12);
@@ -249,7 +243,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void afterAllHaveCrashedThePrimaryStartsOnceItHasHeardThatItHasTheMost() {
     Node primary = node(11);
     Node replica = node(12);
@@ -299,7 +292,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void appendOnlyFilesHaveAPositionOnlyAfterAShutdownThatSaved() {
     Node primary = node(11, "appendonly", "yes");
     Node replica = node(12);
@@ -345,7 +337,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void restartWhoseLastSaveIsKilledDoesNotStartFromTheOldFile() {
     Node primary = node(11);
     Node replica = node(12);
@@ -370,7 +361,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void replicaThatRestartedEmptyReachesNoPositionAndHoldsNobodyUp() throws IOException {
     Node primary = node(11);
     Node replica = node(12);
@@ -389,7 +379,6 @@ class RedisCrashIT {
   }
 
   @Test
-  @Tag("full")
   void serverThatSavesIsAliveAndOneThatIsFrozenMeanwhileIsNot() {
     Node primary = node(11, "rdb-key-save-delay", "50000");
     cluster.start(primary);

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
  * clients on its own node write to it; real servers. What each change cost is printed.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(180)
 class RedisCutIT {
   private static final int REFUSED = 3;

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 
 /** A real server at 127.0.0.12, and another one that it can be the replica of. */
 @Tag("ci")
-@Tag("full")
 class RedisEngineContractIT extends RoleEngineContract {
   private final RedisTestCluster cluster = new RedisTestCluster();
   private final RedisTestCluster.Node other = cluster.node(11);

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("ci")
 @Timeout(150)
-@Tag("full")
 class RedisFullDiskIT {
   private static final long TIMEOUT_SECONDS = 120;
 

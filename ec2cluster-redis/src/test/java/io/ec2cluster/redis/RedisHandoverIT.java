@@ -112,7 +112,6 @@ class RedisHandoverIT {
   }
 
   @Test
-  @Tag("full")
   void primaryThatRejoinsLongAfterItsReplacementServesReadersAtOnce() {
     Node first = cluster.node(11);
     Node second = cluster.node(12);
@@ -195,7 +194,6 @@ class RedisHandoverIT {
   }
 
   @Test
-  @Tag("full")
   void demotedServerThatHasCrashedDoesNotTakeTheRoleBackWithOlderData() {
     Node first = cluster.snapshotting(11);
     Node second = cluster.snapshotting(12);
@@ -212,7 +210,6 @@ class RedisHandoverIT {
   }
 
   @Test
-  @Tag("full")
   void otherReplicaThatStandsStillHoldsNothingUp() {
     Node first = cluster.node(11, settings -> settings.drainTimeout(Duration.ofMinutes(5)));
     Node second = cluster.node(12);
@@ -228,7 +225,6 @@ class RedisHandoverIT {
   }
 
   @Test
-  @Tag("full")
   void primaryThatLeavesIsStoppedAfterItsHandover() {
     Node first = cluster.node(11);
     Node second = cluster.node(12);

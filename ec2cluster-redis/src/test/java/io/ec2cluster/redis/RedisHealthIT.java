@@ -63,7 +63,6 @@ class RedisHealthIT {
   }
 
   @Test
-  @Tag("full")
   void aCopyThatOverflowsItsBufferIsExplainedOnBothNodes() {
     Node replica = cluster.node(12);
     cluster.start(primary);

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Timeout;
 /** Three nodes with real servers become a cluster. */
 @Timeout(120)
 @Tag("ci")
-@Tag("full")
 class RedisInitIT {
   private final RedisTestCluster cluster = new RedisTestCluster();
 

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * and 13, real servers. What each change cost is printed.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(180)
 class RedisMatrixIT {
   private static final int REFUSED = 3;

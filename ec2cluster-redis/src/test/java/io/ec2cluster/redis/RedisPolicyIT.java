@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Tag;
 
 /** The policy of the documentation, with real servers. */
 @Tag("ci")
-@Tag("full")
 class RedisPolicyIT extends RolePolicyContract {
   private RedisTestCluster cluster = new RedisTestCluster();
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** What is refused, and what it says. */
 @Tag("ci")
-@Tag("full")
 @Timeout(120)
 class RedisRefusalIT {
   private static final int BAD_USAGE = 2;

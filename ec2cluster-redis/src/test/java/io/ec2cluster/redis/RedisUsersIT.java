@@ -95,7 +95,6 @@ class RedisUsersIT {
   }
 
   @Test
-  @Tag("full")
   void usersThatNoFileHasAreNamed() {
     Node node = withApp(11);
     cluster.start(node);
@@ -109,7 +108,6 @@ class RedisUsersIT {
   }
 
   @Test
-  @Tag("full")
   void onlyARefusedListOfUsersIsPassedOver() throws IOException {
     Node node = cluster.node(11);
     RestartOptions restart = new RestartOptions(false, false, false);
@@ -129,7 +127,6 @@ class RedisUsersIT {
   }
 
   @Test
-  @Tag("full")
   void runningServerTakesNewRulesAndNeverWrongOnes() {
     Node node = withApp(11);
     cluster.start(node);
@@ -157,7 +154,6 @@ class RedisUsersIT {
   }
 
   @ParameterizedTest
-  @Tag("full")
   @ValueSource(
       strings = {
         "user default on nopass ~* &* +@all",
@@ -175,7 +171,6 @@ class RedisUsersIT {
   }
 
   @ParameterizedTest
-  @Tag("full")
   @ValueSource(strings = {"user default on nopass ~* +@all", "user guest on nopass ~* +@all"})
   void openUserOfAnIncludedFileIsRefused(String line) throws IOException {
     Node node = cluster.node(11);
@@ -189,7 +184,6 @@ class RedisUsersIT {
   }
 
   @Test
-  @Tag("full")
   void serverThatWasOpenedWhileItRunsIsReportedAndClosed() {
     Node node = cluster.node(11);
     cluster.start(node);

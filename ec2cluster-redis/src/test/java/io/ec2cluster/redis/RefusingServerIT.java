@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** Servers that live and answer with an error. */
 @Tag("ci")
-@Tag("full")
 class RefusingServerIT {
   private final RedisTestCluster cluster = new RedisTestCluster();
   private final Node primary = cluster.node(11);

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Node 13 follows node 12, a replica, and not the primary, node 11: somebody told it to. */
 @Tag("ci")
-@Tag("full")
 @Timeout(120)
 class ReplicaOfAReplicaIT {
   private final RedisTestCluster cluster = new RedisTestCluster();

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 
 /** The template of the documentation. */
 @Tag("ci")
-@Tag("full")
 class TemplateIT extends GroupTemplateContract {
   TemplateIT(MotoServer moto) {
     super(moto);

@@ -16,9 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The example project {@code spring} uses it as an extension, with Postgres, for every commit. */
+/** The example project {@code spring} uses it as an extension, with Postgres. */
 @Tag("ci")
-@Tag("full")
 @Timeout(400)
 class LocalClusterIT {
   @Test

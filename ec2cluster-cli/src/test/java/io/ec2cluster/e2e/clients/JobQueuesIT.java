@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real workers of Celery and RQ, which are busy, and whose DNS stays at the first primary. */
 @Tag("ci")
-@Tag("full")
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class JobQueuesIT {
   /** Longer than redis-py retries by default. */

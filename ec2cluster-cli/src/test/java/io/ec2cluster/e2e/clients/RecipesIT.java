@@ -69,7 +69,6 @@ class RecipesIT {
   }
 
   @Test
-  @Tag("full")
   void eachWritesSoonAfterItLearnsTheSuccessorOfASilentPrimary() throws Exception {
     setUp(allBut());
     HostsFile prompt = resolver("prompt", FIRST);
@@ -92,7 +91,6 @@ class RecipesIT {
 
   /** Lettuce has no setting for it, and our driver does not go by the name. */
   @Test
-  @Tag("full")
   void theyDoNotStayWithAReplica() throws Exception {
     setUp(allBut(Client.LETTUCE, Client.OUR_DRIVER));
     HostsFile stale = resolver("stale", SECOND);
@@ -107,7 +105,6 @@ class RecipesIT {
   }
 
   @Test
-  @Tag("full")
   void aSlowQueryFailsOnlyWithPgjdbc() throws Exception {
     setUp(Client.postgres());
     Map<Client, RunningWriter> writers = start(resolver("prompt", FIRST));
@@ -122,7 +119,6 @@ class RecipesIT {
   }
 
   @Test
-  @Tag("full")
   void noRedisClientRepeatsACommandWhoseAnswerIsLost() throws Exception {
     Map<Client, String> keys =
         Map.of(

@@ -38,7 +38,6 @@ import software.amazon.awssdk.services.elasticloadbalancing.model.Listener;
  * DynamoDB.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 @ExtendWith(MotoExtension.class)
 class ElbAwsIT {

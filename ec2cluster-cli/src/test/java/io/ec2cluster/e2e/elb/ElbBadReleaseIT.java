@@ -65,7 +65,6 @@ class ElbBadReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void failedRollbackSparesThoseThatServeAndIsContinuedAboveTheFloor() throws Exception {
     fleet.breakServer(2);
     Path stuck = Files.writeString(folder.resolve("stuck"), "");
@@ -86,7 +85,6 @@ class ElbBadReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void killedRollAndKilledRollbackUndoTheChangeOnce() throws Exception {
     ToolRun roll = fleet.startTool(3, "elb", "roll", "web");
     fleet.await("the canary's restart", () -> fleet.starts(1) == 2);
@@ -103,7 +101,6 @@ class ElbBadReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void interruptedWatchIsRepeatedAndHeedsTheHealthCommand() throws Exception {
     configure("health: [test, '!', -e, " + folder + "/sickNUMBER]");
     ToolRun roll =
@@ -122,7 +119,6 @@ class ElbBadReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void unreachableInstanceIsNoBadReleaseAndIsNeverRolledBack() throws Exception {
     Path unreachable = Files.writeString(folder.resolve("unreachable2"), "");
     assertThat(roll().expect(5).output()).contains("nothing was rolled back");
@@ -143,7 +139,6 @@ class ElbBadReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void instanceThatCannotAskItsLoadBalancerIsNoBadRelease() throws IOException {
     Path remote = folder.resolve("remote.sh");
     Files.move(remote, folder.resolve("connect.sh"));
@@ -160,7 +155,6 @@ class ElbBadReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void instanceThatWasDownBeforeIsNoBadRelease() throws Exception {
     configure("quorum: 1/3");
     fleet.breakServer(2);
@@ -172,7 +166,6 @@ class ElbBadReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void failureInTheLastWatchIsRolledBackWhateverTheRestartsTolerate() throws Exception {
     configure("quorum: 1/3");
     // Dies before its last step, so that only the watch is left to resume.
@@ -191,7 +184,6 @@ class ElbBadReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void toleratedFailureInTheLastWatchRollsNothingBack() throws Exception {
     configure("quorum: 1/3");
     fleet.dying(3, Signal.KILL, Moment.AFTER, 2, "elb", "roll", "web");
@@ -208,7 +200,6 @@ class ElbBadReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void canaryWhoseProcessIsStartedAgainIsRolledBack() throws Exception {
     ToolRun roll =
         fleet.startTool(3, "elb", "roll", "web", "--watch", "1h").awaitOutput("healthy so far");
@@ -224,7 +215,6 @@ class ElbBadReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void oldProcessThatKeepsThePortFailsEveryRestart() throws Exception {
     Files.writeString(folder.resolve("forks1"), "");
     fleet.run(1, "elb", "restart", "web1").expect(0);

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A restart that is killed or interrupted in each of its phases, and one that fails. */
 @Tag("ci")
-@Tag("full")
 @Timeout(400)
 class ElbCrashIT {
   private static final int SIZE = 3;

@@ -35,7 +35,6 @@ class ElbDemoIT {
   }
 
   @Test
-  @Tag("full")
   void goodReleaseLosesNoRequestAndBadOneOnlyThoseThatItsCanaryAnswers() {
     ToolResult result = demo().await().expect(0);
 
@@ -53,7 +52,6 @@ class ElbDemoIT {
   }
 
   @Test
-  @Tag("full")
   void signalDuringARollLeavesNothing() {
     ToolRun demo = demo().awaitOutput("s   -     v1");
     assertThat(processes()).isNotEmpty();

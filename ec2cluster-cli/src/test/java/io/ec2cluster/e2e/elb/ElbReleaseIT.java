@@ -68,7 +68,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void instanceThatReportsAnotherReleaseStopsTheRoll() throws IOException {
     roll().expect(2);
     roll("--release", "v2; reboot").expect(2);
@@ -80,7 +79,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void instanceThatCannotInstallTheReleaseRollsNothingBack() throws IOException {
     Path full = Files.writeString(folder.resolve("full3"), "");
 
@@ -94,7 +92,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void failedDeployIsNamedThoughTheInstanceReturns() throws IOException {
     Path config = folder.resolve("node1/config.yaml");
     Files.writeString(
@@ -111,7 +108,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void rollbackAfterAnewReturnsToTheReleaseBeforeBothRolls() throws IOException {
     Path unreachable = Files.writeString(folder.resolve("unreachable3"), "");
     roll("--release", "errors", "--parallel", "1").expect(5);
@@ -128,7 +124,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void rollbackCommandIsNotUsedToReturnToAnUnfinishedRelease() throws IOException {
     for (int i = 1; i <= SIZE; i++) {
       Path config = folder.resolve("node%d/config.yaml".formatted(i));
@@ -143,7 +138,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void statusNamesAnInstanceWhoseRequestsHang() throws IOException {
     fleet.run(1, "elb", "restart", "web1", "--release", "stuck").expect(0);
 
@@ -155,7 +149,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void instanceThatJoinsGetsTheReleaseAndOneThatLeavesIsPassedOver() throws IOException {
     String third = fleet.address(3) + ":" + fleet.port();
     remove("web3");
@@ -172,7 +165,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void instanceThatAFlagFileHoldsKeepsTheRollUnfinishedAndStatusSaysSo() throws IOException {
     Path config = folder.resolve("node2/config.yaml");
     Files.writeString(config, Files.readString(config).replace("/flag\n", "/flag2\n"));
@@ -189,7 +181,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void statusNamesInstancesThatFailOrAreOut() throws Exception {
     fleet.run(1, "elb", "restart", "web1", "--release", "errors").expect(0);
     try (HttpLoad _ = HttpLoad.start(fleet.door(), 100)) {
@@ -204,7 +195,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void releaseThatAnswersNothingGetsNoFurtherThanItsCanary() throws IOException {
     try (HttpLoad _ = HttpLoad.start(fleet.door(), 100)) {
       assertThat(roll("--release", "hangs", "--watch", "1h").expect(5).text("message"))
@@ -215,7 +205,6 @@ class ElbReleaseIT {
   }
 
   @Test
-  @Tag("full")
   void rollbackDoesNotWaitForAnotherInstancesLongRequest()
       throws IOException, InterruptedException {
     HttpRequest slow =

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code elb roll}: all instances from one of them, each through its own command. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class ElbRollCommandIT {
   private static final int SIZE = 6;

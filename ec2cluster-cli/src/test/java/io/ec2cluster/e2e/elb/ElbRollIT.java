@@ -31,7 +31,6 @@ class ElbRollIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void sixRestartsAtOnceAlsoLoseNoRequest(@TempDir Path folder) throws IOException {
     restartAtOnce(folder, SIZE, FLOOR, PER_SECOND);
   }
@@ -71,7 +70,6 @@ class ElbRollIT {
   /** What people do without it; shows that the load would see a failure. */
   @Test
   @Tag("ci")
-  @Tag("full")
   void theSameBySupervisorAloneFailsRequests(@TempDir Path folder)
       throws IOException, InterruptedException {
     try (WebFleet fleet = WebFleet.start(folder, SIZE);

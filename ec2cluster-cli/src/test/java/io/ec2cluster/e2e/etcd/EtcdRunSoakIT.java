@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link FaultSchedule}.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(value = 10, unit = TimeUnit.HOURS) // Each wait has a bound of its own.
 class EtcdRunSoakIT {
   /** Their services live as long as the soak; the third one's is killed now and then. */

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code etcd status} prints on three real members. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class EtcdStatusIT {
   @Test

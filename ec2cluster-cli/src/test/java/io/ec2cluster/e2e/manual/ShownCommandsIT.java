@@ -71,7 +71,6 @@ import software.amazon.awssdk.services.rds.RdsClient;
  * <p>To be run whole: alone, a method leaves the lines of the others over.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(MotoExtension.class)

@@ -50,7 +50,7 @@ class BackupHistoriesIT {
   private record State(Instant earliest, Instant latest, String rows) {}
 
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("ec2cluster.test.histories", Sample.number(1, 1, 6)))
+    return LongStream.range(0, Long.getLong("ec2cluster.test.histories", Sample.number(1, 6)))
         .map(index -> Sample.seed() + index);
   }
 

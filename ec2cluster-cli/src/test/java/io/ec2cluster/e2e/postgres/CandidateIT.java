@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Timeout;
 /** A replica that is named as a candidate takes over, and one that could not is not named. */
 @Tag("ci")
 @Timeout(400)
-@Tag("full")
 class CandidateIT {
   private static final int OK = 200;
   private static final int UNAVAILABLE = 503;

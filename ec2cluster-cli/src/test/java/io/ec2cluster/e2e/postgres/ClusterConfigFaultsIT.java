@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** The cluster's configuration when a command or a node dies. */
 @Tag("ci")
-@Tag("full")
 @Timeout(900)
 class ClusterConfigFaultsIT extends ClusterConfigScenario {
   ClusterConfigFaultsIT() throws IOException {}

@@ -86,7 +86,6 @@ class ClusterConfigIT extends ClusterConfigScenario {
   }
 
   @Test
-  @Tag("full")
   void nothingUnknownOrUnfinishedIsTakenForAVersion() throws Exception {
     nodes.init(first).expect(0);
     String good = file(SMALL + ", work_mem: 9MB");
@@ -118,7 +117,6 @@ class ClusterConfigIT extends ClusterConfigScenario {
   }
 
   @Test
-  @Tag("full")
   void aCommandWaitsForTheFirstReportOfAnAgentThatIsStarting() {
     nodes.init(first).expect(0);
     ToolRun get = begin("config", "get").awaitOutput("waiting for a report from i-11");
@@ -129,7 +127,6 @@ class ClusterConfigIT extends ClusterConfigScenario {
   }
 
   @Test
-  @Tag("full")
   void whatWasSetByHandIsNeitherOpenedNorHidden() throws Exception {
     startCluster();
     nodes.sql(
@@ -165,7 +162,6 @@ class ClusterConfigIT extends ClusterConfigScenario {
   }
 
   @Test
-  @Tag("full")
   void restartsComeInTheRightOrderAndAnEarlierVersionComesBack() throws Exception {
     startCluster();
     String larger = file(LARGE + ", max_connections: 120");
@@ -210,7 +206,6 @@ class ClusterConfigIT extends ClusterConfigScenario {
   }
 
   @Test
-  @Tag("full")
   void thePoolerIsTurnedOnAndOff() throws IOException {
     all.remove(third);
     int port = LoopbackPorts.free();

@@ -80,7 +80,6 @@ class FailoverSlotsIT {
   }
 
   @Test
-  @Tag("full")
   void aFormerPrimarySynchronisesItsSlotAndKeepsOneThatOnlyItHas(
       @TempDir(factory = PostgresMatrixIT.SharedFolder.class) Path programs) throws IOException {
     BackEnd backEnd =

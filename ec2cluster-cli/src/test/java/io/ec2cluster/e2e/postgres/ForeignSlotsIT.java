@@ -77,7 +77,6 @@ class ForeignSlotsIT {
   }
 
   @Test
-  @Tag("full")
   void theSameGoesForUnloggedTables() throws IOException {
     try (PostgresNodes nodes = withStore()) {
       Path next = Files.writeString(nodes.folder().resolve("next.yaml"), SHARED.formatted("4kB"));
@@ -108,7 +107,6 @@ class ForeignSlotsIT {
   }
 
   @Test
-  @Tag("full")
   void aReplicaSaysThatItCouldNotAskThePrimary() throws IOException {
     try (PostgresNodes nodes = withStore()) {
       nodes.init(nodes.node(11)).expect(0);
@@ -121,7 +119,6 @@ class ForeignSlotsIT {
   }
 
   @Test
-  @Tag("full")
   void anAgentThatCatchesUpDoesNotHandUnloggedRowsAway() throws Exception {
     try (PostgresNodes nodes = withStore()) {
       Node first = nodes.node(11);

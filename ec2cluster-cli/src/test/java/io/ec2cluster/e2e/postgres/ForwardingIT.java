@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Timeout;
  * elsewhere, and an application with the JDBC driver.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(900)
 class ForwardingIT {
   /** The lines of the page that are run here. */

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * its role over, and is given back. Systemd's part is done by the test.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 public class FromPatroniIT {
   public static final String PAGE = "docs/reference/from-patroni.md";

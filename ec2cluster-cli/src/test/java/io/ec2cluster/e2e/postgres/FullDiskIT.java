@@ -34,7 +34,6 @@ class FullDiskIT {
   private final int agentPort = LoopbackPorts.free();
 
   @Test
-  @Tag("full")
   void aPrimaryWithoutRoomIsReplacedAndComesBackOnceThereIsSome() throws Exception {
     try (PostgresNodes nodes = new PostgresNodes(BackEnd.local().failingOver(agentPort))) {
       Node first = nodes.node(11);
@@ -93,7 +92,6 @@ class FullDiskIT {
   }
 
   @Test
-  @Tag("full")
   void theAgentsHealTwoDisksThatOneOutageHasFilled() throws Exception {
     try (PostgresNodes nodes =
         new PostgresNodes(archiving(BackEnd.local().failingOver(agentPort)))) {

@@ -76,7 +76,6 @@ class GrownDatabaseIT {
   }
 
   @Test
-  @Tag("full")
   void nothingIsDeletedForADamagedBackupOrDamagedWal() throws IOException {
     backed.found(first);
     backed.write(first, 2);
@@ -103,7 +102,6 @@ class GrownDatabaseIT {
   }
 
   @Test
-  @Tag("full")
   void afterTheDeletionAReplicaCanGoOnOrTheRestoreIsRepeated() {
     backed.found(first);
     nodes.init(second).expect(0);
@@ -141,7 +139,6 @@ class GrownDatabaseIT {
   }
 
   @Test
-  @Tag("full")
   void onlyARestoreThatDiscardsTouchesATablespace() throws IOException {
     backed.found(first);
     Path cold = backed.copy().folder().resolve("cold");
@@ -176,7 +173,6 @@ class GrownDatabaseIT {
   }
 
   @Test
-  @Tag("full")
   void aTrialReadsMoreTablesThanTheServerCanLock() throws IOException {
     BackedUpNodes.configure(
         first, "16MB", "16MB, max_connections: 10, max_locks_per_transaction: 10");
@@ -199,7 +195,6 @@ class GrownDatabaseIT {
   }
 
   @Test
-  @Tag("full")
   void aBacklogIsArchivedInParallelAndReplayed() throws Exception {
     backed.found(first);
     backed.archive(first);
@@ -219,7 +214,6 @@ class GrownDatabaseIT {
   }
 
   @Test
-  @Tag("full")
   void anUploadThatOutlivesItsServerIsEndedBeforeTheRewind() throws Exception {
     backed.found(first);
     nodes.init(second).expect(0);
@@ -242,7 +236,6 @@ class GrownDatabaseIT {
   }
 
   @Test
-  @Tag("full")
   void aBatchThatNeverAnswersCostsOneTimeout() throws Exception {
     backed.found(first);
     backed.archive(first);

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** What {@code upgrade-major} refuses, and what it does when it is cut off. */
 @Tag("ci")
-@Tag("full")
 @Timeout(900)
 class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
   private static final String[] ALONE = {"--to", NEW, "--way-back", "none"};

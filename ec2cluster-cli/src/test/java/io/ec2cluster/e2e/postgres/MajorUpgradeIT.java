@@ -94,7 +94,6 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
   }
 
   @Test
-  @Tag("full")
   void theWayBackIsEndedAndThenTheWholeClusterIsRestoredToItsEarlierVersion() throws Exception {
     useBackups();
     start(second);
@@ -128,7 +127,6 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
   }
 
   @Test
-  @Tag("full")
   void theWayBackIsTakenWhileTheNewVersionServes() throws Exception {
     useBackups();
     start(second, third);

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** The page on moving, by the shipped command, from the installed Postgres to the newest one. */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 public class MigrateIT {
   /** The page whose lines are run here. */

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Two nodes with agents, a PgBouncer on the second and one elsewhere, and silent connections. */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 class PgBouncerIT {
   private static final String SLEEPERS =

@@ -275,7 +275,6 @@ class PoolerIT {
 
   @Order(3)
   @Test
-  @Tag("full")
   void busyPoolsLeaveRoomOnThePrimary() throws IOException, InterruptedException {
     List<String> users = List.of("busy1", "busy2", "busy3");
     users.forEach(
@@ -310,7 +309,6 @@ class PoolerIT {
 
   @Order(3)
   @Test
-  @Tag("full")
   void followsAPrimaryThatHasNoConnectionLeft()
       throws IOException, InterruptedException, SQLException {
     sql("CREATE ROLE fired LOGIN PASSWORD '%s' IN ROLE app".formatted(PASSWORD));
@@ -397,7 +395,6 @@ class PoolerIT {
 
   @Order(7)
   @Test
-  @Tag("full")
   void outlivesTheAgentWhichStartsItAgainIfItDies() throws SQLException {
     try (Connection client = cluster.connect(second, cluster.port, APP)) {
       cluster.agent(second).process().destroy();
@@ -419,7 +416,6 @@ class PoolerIT {
 
   @Order(7)
   @Test
-  @Tag("full")
   void isReportedWhenFrozenOrOutOfFilesAndStartsDespiteAStalePidFile()
       throws IOException, InterruptedException, SQLException {
     ProcessHandle pooler = cluster.pooler(second).orElseThrow();
@@ -470,7 +466,6 @@ class PoolerIT {
 
   @Order(7)
   @Test
-  @Tag("full")
   void anSslmodeThatThePrimaryDoesNotMeetCutsNoClientOff() throws IOException {
     Path file = first.folder().resolve("config.yaml");
     String before = Files.readString(file);
@@ -499,7 +494,6 @@ class PoolerIT {
 
   @Order(8)
   @Test
-  @Tag("full")
   void aLongTransactionCallsAHandoverOffAndOthersGoOn() throws SQLException {
     nodes.awaitSuccess(first, "failover");
     try (Connection client = cluster.connect(second, cluster.port, APP)) {
@@ -532,7 +526,6 @@ class PoolerIT {
 
   @Order(8)
   @Test
-  @Tag("full")
   void noTransactionFailsInHandovers() throws IOException, InterruptedException {
     String write = "BEGIN;\nSELECT txid_current();\nEND;\n";
     List<Process> loads = new ArrayList<>();
@@ -561,7 +554,6 @@ class PoolerIT {
 
   @Order(9)
   @Test
-  @Tag("full")
   void aDepartingPrimaryLetsItsClientsFinish() throws SQLException {
     try (Connection client = cluster.connect(first, cluster.port, APP)) {
       ToolRun leave = nodes.start(first, "leave", "--handover", "--deadline", "15s");
@@ -582,7 +574,6 @@ class PoolerIT {
 
   @Order(10)
   @Test
-  @Tag("full")
   void followsATakeoverAndEndsWhenItIsTurnedOff() throws IOException {
     nodes.awaitSuccess(first, "init");
     cluster.awaitServing(first);

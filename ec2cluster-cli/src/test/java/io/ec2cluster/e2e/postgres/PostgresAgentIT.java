@@ -64,7 +64,6 @@ class PostgresAgentIT {
   }
 
   @Test
-  @Tag("full")
   void haproxyFollowsAHandover() throws IOException {
     agentOf(first);
     agentOf(second);
@@ -98,7 +97,6 @@ class PostgresAgentIT {
   }
 
   @Test
-  @Tag("full")
   void primaryWhoseRecordMovedOnGivesItsRoleUpAndComesBackWhereThatIsConfigured()
       throws IOException {
     ToolRun agent = agentOf(first);
@@ -127,7 +125,6 @@ class PostgresAgentIT {
   }
 
   @Test
-  @Tag("full")
   void theFallBackToAsynchronousCommitsIsCounted() throws IOException {
     Files.writeString(
         first.folder().resolve("config.yaml"),
@@ -170,7 +167,6 @@ class PostgresAgentIT {
   }
 
   @Test
-  @Tag("full")
   void agentEndsInOrderAndASecondOneNamesThePort() throws IOException {
     ToolRun agent = agentOf(first);
     talk(first).await("/liveness", OK);

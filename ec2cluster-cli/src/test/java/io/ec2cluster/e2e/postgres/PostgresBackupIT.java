@@ -86,7 +86,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @Tag("full")
   void aTimeThatAnEarlierRestoreHasDiscardedComesBack() {
     backed.found(first);
     String early = backed.write(first, 2);
@@ -113,7 +112,6 @@ class PostgresBackupIT {
   }
 
   @ParameterizedTest
-  @Tag("full")
   @MethodSource("stepsOfARestore")
   void aKilledRestoreIsFinishedByTheSameCommand(String step) {
     backed.found(first);
@@ -184,7 +182,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @Tag("full")
   void aReplicaThatWasPromotedByHandMisleadsNoRestoreAndNoReplica() throws IOException {
     backed.found(first);
     nodes.init(second).expect(0);
@@ -202,7 +199,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @Tag("full")
   void aNewClusterOnlyReadsTheBackupsThatItStartsFrom() throws IOException {
     backed.found(first);
     nodes.sql(first, "ALTER SYSTEM SET archive_command = 'cp %p /of/the/original'");
@@ -235,7 +231,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @Tag("full")
   void aFailingArchiveIsReportedAndItsGapIsClosed() throws IOException {
     backed.found(first);
     nodes.init(second).expect(0);
@@ -270,7 +265,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @Tag("full")
   void agentsTakeBackupsAndBringReplicasBack() throws IOException {
     nodes.init(first).expect(0);
     nodes.init(second).expect(0);
@@ -292,7 +286,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @Tag("full")
   void settingsThatCannotWorkAreRefused() throws IOException {
     configure(first, "shared_buffers: 16MB", "archive_command: \"cp %p /archive\"");
     assertThat(nodes.init(first).expect(2).errors()).contains("archive_command of your own");
@@ -313,7 +306,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @Tag("full")
   void aRepositoryThatWasHalfPreparedIsFinished() throws IOException {
     configure(first, "shared_buffers: 16MB", "archive_timeout: \"0\"");
     nodes.init(first).expect(0);
@@ -330,7 +322,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @Tag("full")
   void aRestoreThatFailsLeavesThePrimaryServing() throws IOException {
     backed.found(first);
     backed.write(first, 2);
@@ -344,7 +335,6 @@ class PostgresBackupIT {
   }
 
   @Test
-  @Tag("full")
   void aSilentRepositoryDoesNotHoldAPromotion() throws IOException, InterruptedException {
     backed.found(first);
     nodes.init(second).expect(0);

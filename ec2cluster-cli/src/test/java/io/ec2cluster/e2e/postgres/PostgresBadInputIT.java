@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
  * else stands in the way. The replicas' replication needs a password.
  */
 @Tag("ci")
-@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 class PostgresBadInputIT {

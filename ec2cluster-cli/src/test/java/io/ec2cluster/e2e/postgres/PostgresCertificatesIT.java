@@ -49,7 +49,6 @@ class PostgresCertificatesIT {
   }
 
   @Test
-  @Tag("full")
   void lostSecretShowsInStatusAndCostsNoFailover() throws Exception {
     try (PostgresNodes nodes =
         new PostgresNodes(BackEnd.local().failingOver(LoopbackPorts.free()))) {
@@ -78,7 +77,6 @@ class PostgresCertificatesIT {
   }
 
   @Test
-  @Tag("full")
   void crashedPrimaryReturnsThoughItsNewSettingCannotBeMet() throws Exception {
     try (PostgresNodes nodes = new PostgresNodes(BackEnd.local())) {
       Node first = nodes.node(11);
@@ -95,7 +93,6 @@ class PostgresCertificatesIT {
   }
 
   @Test
-  @Tag("full")
   void runningReplicaIsToldHowToBeginVerifying() throws Exception {
     try (PostgresNodes nodes = new PostgresNodes(BackEnd.local())) {
       Node first = nodes.node(11);

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Three nodes with real Postgres servers, the shipped command on each, over both back ends. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class PostgresClusterIT {
 

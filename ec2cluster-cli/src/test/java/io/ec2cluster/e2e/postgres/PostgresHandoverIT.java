@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** What PgBouncers, the archive and the other replica see of a change of the primary. */
 @Tag("ci")
-@Tag("full")
 @Timeout(900)
 class PostgresHandoverIT extends MaintenanceScenario {
   private static final String OPEN =

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
  * With {@code failover: automatic} the agents bring real servers back, and nobody runs a command.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 class PostgresHealingIT {
   private static final int OK = 200;

@@ -86,7 +86,6 @@ class PostgresLifeIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void replicaLeavesThePrimaryStaysAndOfTwoOperatorsOneWins() throws IOException {
     nodes.run(first, "leave").expect(REFUSED);
     assertThat(slots(first)).isEqualTo("2");
@@ -178,7 +177,6 @@ class PostgresLifeIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void theOldPrimaryRunsAgainAndCancelsAnUnfinishedPromotion() throws IOException {
     Files.writeString(
         second.folder().resolve("config.yaml"),

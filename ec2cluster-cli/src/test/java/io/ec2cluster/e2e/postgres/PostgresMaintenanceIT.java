@@ -48,7 +48,6 @@ class PostgresMaintenanceIT extends MaintenanceScenario {
   }
 
   @Test
-  @Tag("full")
   void aLimitIsLoweredWithThePrimaryInPlaceAndRequestsMoveTheRole() throws Exception {
     usePoolers();
     startCluster();
@@ -97,7 +96,6 @@ class PostgresMaintenanceIT extends MaintenanceScenario {
   }
 
   @Test
-  @Tag("full")
   void aRollWaitsForNoDelayedReplicaAndLeavesAPausedOneRunning() throws Exception {
     startCluster();
     nodes.run(third, "pool", "leave").expect(0);
@@ -122,7 +120,6 @@ class PostgresMaintenanceIT extends MaintenanceScenario {
   }
 
   @Test
-  @Tag("full")
   void anOldPrimaryThatDoesNotComeBackGetsItsSettingsBack() throws IOException {
     edit(all, "engine: postgres", "engine: postgres\nsynchronous: {replicas: 2, strict: true}");
     nodes.init(first).expect(0);
@@ -139,7 +136,6 @@ class PostgresMaintenanceIT extends MaintenanceScenario {
   }
 
   @Test
-  @Tag("full")
   void aPrimaryThatDoesNotStartAgainHandsItsRoleOver() throws IOException {
     startPair();
     nodes.sql(first, "CREATE TABLE written_last AS SELECT 7 AS n");

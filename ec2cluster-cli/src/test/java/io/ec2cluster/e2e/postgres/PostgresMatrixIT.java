@@ -26,11 +26,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * acknowledged. Without {@code --force} no two servers ever accept writes, in no cell; a handover,
  * a primary that stopped in order, and the synchronous mode lose nothing.
  *
- * <p>{@code mvn -Pci verify} runs one cell; {@code mvn -Pci,full verify} adds a quarter of a
- * covering set and of a few on other releases. The exhaustive run has every cell, and {@code
- * -Dec2cluster.test.cells=REGEX} chooses among all. {@code -Dec2cluster.test.postgres-bin=FOLDER}
- * takes the servers from a folder. What was measured is printed, and written to {@code
- * target/postgres-matrix.md}.
+ * <p>A usual run has one cell, and a quarter of a covering set and of a few on other releases. The
+ * exhaustive run has every cell, and {@code -Dec2cluster.test.cells=REGEX} chooses among all.
+ * {@code -Dec2cluster.test.postgres-bin=FOLDER} takes the servers from a folder. What was measured
+ * is printed, and written to {@code target/postgres-matrix.md}.
  */
 @Tag("ci")
 @Timeout(300)
@@ -56,9 +55,6 @@ class PostgresMatrixIT {
     String chosen = System.getProperty("ec2cluster.test.cells", "");
     boolean all = Sample.EXHAUSTIVE || !chosen.isEmpty();
     Stream<Arguments> always = arguments(PackagedPostgres.INSTALLED, List.of(SAMPLE));
-    if (!all && !Sample.FULL) {
-      return always;
-    }
     Pattern wanted = Pattern.compile(chosen);
     Stream<Arguments> releases =
         Stream.concat(

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Backups that restore after what ordinary life does to a cluster and to its repository. */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 class PostgresRecoveryIT {
   private final BackedUpNodes backed = new BackedUpNodes("");

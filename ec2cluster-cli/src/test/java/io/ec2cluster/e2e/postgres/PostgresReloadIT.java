@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Changes of the settings that running servers take, or refuse. */
 @Tag("ci")
-@Tag("full")
 @Timeout(900)
 class PostgresReloadIT extends MaintenanceScenario {
   PostgresReloadIT() throws IOException {}

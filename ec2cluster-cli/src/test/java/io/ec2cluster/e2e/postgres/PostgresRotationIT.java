@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Agents follow changed passwords under writes, and no server logs a failed login. */
 @Tag("ci")
-@Tag("full")
 @Timeout(900)
 class PostgresRotationIT {
   private static final String OPEN =

@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Takeovers that are held up, that must not happen, or that follow a handover. */
 @Tag("ci")
-@Tag("full")
 @Timeout(value = 5, unit = TimeUnit.HOURS) // Each wait has a bound of its own.
 class PostgresTakeoverIT extends FailoverScenario {
   PostgresTakeoverIT() throws IOException {}

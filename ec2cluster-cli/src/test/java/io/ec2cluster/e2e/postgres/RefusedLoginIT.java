@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** A replica that streams, but does not let its own agent in. */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 class RefusedLoginIT {
   @Test

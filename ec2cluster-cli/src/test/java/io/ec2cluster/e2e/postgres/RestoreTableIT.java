@@ -60,7 +60,6 @@ class RestoreTableIT {
   }
 
   @Test
-  @Tag("full")
   void aMistakeOrADryRunChangesNothing() throws IOException {
     String time = deleteOrders();
 
@@ -97,7 +96,6 @@ class RestoreTableIT {
   }
 
   @Test
-  @Tag("full")
   void anInterruptedMergeIsRolledBackAndAKilledOneIsRepeated() throws InterruptedException {
     String time = deleteOrders();
     nodes.sql(
@@ -121,7 +119,6 @@ class RestoreTableIT {
   }
 
   @Test
-  @Tag("full")
   void aUsersOwnCronJobIsNotRead() throws IOException {
     backed.found(primary);
     nodes.sql(
@@ -137,7 +134,6 @@ class RestoreTableIT {
   }
 
   @Test
-  @Tag("full")
   void noRestoreFillsThePrimarysDiskWithWhatTheLogAdds() throws Exception {
     assumeTrue(SmallDisk.mount(primary, 600), "only root may mount a small disk");
     try {

@@ -78,7 +78,6 @@ class StandbyClusterIT {
   }
 
   @Test
-  @Tag("full")
   void afterADisasterNoArchivedRowIsLostAndTheOldSiteIsRewound() throws IOException {
     Node replica = east.node(12);
     sites.start("");
@@ -122,7 +121,6 @@ class StandbyClusterIT {
   }
 
   @Test
-  @Tag("full")
   void itFollowsChangesOfPrimaryAndNeverReplacesASourceThatServes() throws IOException {
     Node second = east.node(12);
     sites.start(east.stream(east.node, second));
@@ -162,7 +160,6 @@ class StandbyClusterIT {
   }
 
   @Test
-  @Tag("full")
   void aSourceThatHasStartedAgainHasNotStopped() throws IOException {
     sites.start("");
     east.run("leave", "--last").expect(0);
@@ -180,7 +177,6 @@ class StandbyClusterIT {
   }
 
   @Test
-  @Tag("full")
   void aSilentRepositoryIsMarkedLater() throws IOException {
     sites.start("");
     east.nodes.kill(east.node);
@@ -200,7 +196,6 @@ class StandbyClusterIT {
   }
 
   @Test
-  @Tag("full")
   void aDelayedCopyIsDetachedBeforeTheMistake() throws IOException {
     east.backed.found(east.node);
     east.sql(
@@ -230,7 +225,6 @@ class StandbyClusterIT {
   }
 
   @Test
-  @Tag("full")
   void aLostNodeIsReplacedByAStandbyOnlyUntilThePromotion() throws IOException {
     sites.start(", max-lag: 1s");
     west.sql("SELECT pg_wal_replay_pause()");
@@ -262,7 +256,6 @@ class StandbyClusterIT {
   }
 
   @Test
-  @Tag("full")
   void whatARestoreOfTheSourceDiscardsCanBeReadAndKept() throws IOException {
     Path store = Files.createDirectories(west.nodes.folder().resolve("cloud/ssm"));
     Files.writeString(store.resolve("members"), "of the west " + TestSecrets.MARK);
@@ -300,7 +293,6 @@ class StandbyClusterIT {
 
   /** Each run is killed one step later than the one before, until one ends by itself. */
   @Test
-  @Tag("full")
   @Timeout(1800) // Over 20 commands run one after the other.
   void commandsThatAreKilledAfterEachStepAreContinued() throws IOException {
     sites.start("");

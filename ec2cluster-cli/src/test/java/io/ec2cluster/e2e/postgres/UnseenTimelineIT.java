@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** A promoted node dies before any other node, or an archive, has seen its timeline. */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 class UnseenTimelineIT {
   private static final String TIMELINE =

@@ -30,11 +30,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * ec2cluster.test.earlier} names the folder that holds it.
  */
 @Tag("ci")
+@Tag("earlier")
 @EnabledIfSystemProperty(named = "ec2cluster.test.earlier", matches = ".+")
 @Timeout(600)
 class UpgradeUnderWritesIT {
   private static final Path EARLIER =
-      Path.of(System.getProperty("ec2cluster.test.earlier", ""), "73d5c06a", "ec2cluster");
+      Path.of(System.getProperty("ec2cluster.test.earlier", ""), "d3566c4c", "ec2cluster");
   private static final int OK = 200;
 
   private final int agentPort = LoopbackPorts.free();
@@ -102,7 +103,6 @@ class UpgradeUnderWritesIT {
   }
 
   @Test
-  @Tag("full")
   void anEarlierPrimaryHandsOverToAnUpgradedReplica() throws IOException {
     try (PostgresNodes nodes = new PostgresNodes(BackEnd.local().failingOver(agentPort))) {
       Node first = nodes.node(11);

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Timeout;
  * more memory, descriptors and threads than before. How long it takes says {@link FaultSchedule}.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(value = 10, unit = TimeUnit.HOURS) // Each wait has a bound of its own.
 class AgentSoakIT {
   private static final int OK = 200;

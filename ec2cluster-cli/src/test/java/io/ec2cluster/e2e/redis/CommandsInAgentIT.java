@@ -106,7 +106,6 @@ class CommandsInAgentIT {
   }
 
   @Test
-  @Tag("full")
   void besideAStalledAgentAQueryIsAnsweredAndAChangeIsNotRepeated() throws Exception {
     ToolRun handover;
     FileChannel lock = lockNode();

@@ -28,7 +28,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** Format 2 with real servers: to the table, through an outage of Route 53, and back. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 @ExtendWith(MotoExtension.class)
 class LeaseMoveIT {

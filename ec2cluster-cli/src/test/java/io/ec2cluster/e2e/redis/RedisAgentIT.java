@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 /** The shipped agent beside real Redis servers. */
 @Tag("ci")
 @Timeout(300)
-@Tag("full")
 class RedisAgentIT {
   private static final int OK = 200;
   private static final int NO = 503;

@@ -80,7 +80,6 @@ class RedisBackupIT {
   }
 
   @Test
-  @Tag("full")
   void aClusterThatARestoreFoundsStartsInFormat2() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node gone = inFolder(nodes, 11);
@@ -99,7 +98,6 @@ class RedisBackupIT {
   }
 
   @Test
-  @Tag("full")
   void aPrimaryWithoutKeysReturnsUnlessItHasLostThoseOfItsBackup() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node node = inFolder(nodes, 11);
@@ -124,7 +122,6 @@ class RedisBackupIT {
 
   /** The guards against an empty or outdated primary let a restore pass, and only that. */
   @Test
-  @Tag("full")
   void anEmptySnapshotIsRestoredAfterACrashAndTheGuardsHoldAgain() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = inFolder(nodes, 11);
@@ -148,7 +145,6 @@ class RedisBackupIT {
   }
 
   @Test
-  @Tag("full")
   void aRestoreThatIsKilledIsFinishedByTheSameCommand() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = inFolder(nodes, 11);
@@ -178,7 +174,6 @@ class RedisBackupIT {
   }
 
   @Test
-  @Tag("full")
   @ExtendWith(MotoExtension.class)
   void newNodesComeBackFromS3WhenAllAreGone(MotoServer moto) throws Exception {
     String bucket = "bucket-" + UUID.randomUUID();
@@ -228,7 +223,6 @@ class RedisBackupIT {
   }
 
   @Test
-  @Tag("full")
   void damageIsNamedAndAnEarlierSnapshotRunsBesideTheCluster() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node node = inFolder(nodes, 11);
@@ -273,7 +267,6 @@ class RedisBackupIT {
   }
 
   @Test
-  @Tag("full")
   void ruinedDataIsReplaced() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node node = inFolder(nodes, 11);

@@ -53,7 +53,6 @@ class RedisCertificatesIT {
   }
 
   @Test
-  @Tag("full")
   void runningServerRefusesTheSwitchAndAStoppedOneTakesIt() throws Exception {
     try (RedisNodes nodes = new RedisNodes()) {
       Node node = nodes.node(11);

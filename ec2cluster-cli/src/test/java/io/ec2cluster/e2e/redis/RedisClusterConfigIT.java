@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** A pair without automatic failover gets a store, and is changed through it. */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 class RedisClusterConfigIT {
   private static Path file(Node node) {

@@ -55,7 +55,6 @@ class RedisFailoverIT {
     }
   }
 
-  @Tag("full")
   @Test
   void aReplicaThatHasSkippedAWriteLeavesTheTakeoverToAnother() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
@@ -80,7 +79,6 @@ class RedisFailoverIT {
   }
 
   /** The last save takes twice as long as a server may hang. */
-  @Tag("full")
   @Test
   void aSlowSaveInAStopIsNoHang() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
@@ -146,7 +144,6 @@ class RedisFailoverIT {
   }
 
   @Test
-  @Tag("full")
   void aScriptThatNeverEndsIsAHang() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = nodeWithAgent(nodes, 11);
@@ -163,7 +160,6 @@ class RedisFailoverIT {
 
   /** The handover makes the last successor a node that has had the other as its replica before. */
   @Test
-  @Tag("full")
   void aCrashedSuccessorWaitsForItsPredecessorOnlyOnceThatHasRejoined() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = initialised(nodes, 11);
@@ -197,7 +193,6 @@ class RedisFailoverIT {
 
   /** Its memory has the only copy of the last writes, and nobody could take over from it. */
   @Test
-  @Tag("full")
   void theOnlySuccessorIsNotKilledWhileItsAgentIsSilent() throws Exception {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = nodes.failingOver(nodes.node(11), agentPort);
@@ -226,7 +221,6 @@ class RedisFailoverIT {
   }
 
   @Test
-  @Tag("full")
   void aPrimaryThatCannotSaveIsReplaced() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = nodeWithAgent(nodes, 11);
@@ -253,7 +247,6 @@ class RedisFailoverIT {
   }
 
   /** The replica's agent is down during the crash, so that the replica is no candidate. */
-  @Tag("full")
   @ParameterizedTest(name = "further behind than failover-lag: {0}")
   @MethodSource("lags")
   void aCrashedPrimaryOffersItsRoleToAReplicaThatHasMoreThanItsFiles(boolean behind)

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code failover: automatic} finds a primary when no Redis server is in good shape. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class RedisHealingIT {
   private static final int OK = 200;

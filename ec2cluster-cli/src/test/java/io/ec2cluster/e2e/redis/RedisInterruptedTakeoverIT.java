@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * crashes.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(480)
 class RedisInterruptedTakeoverIT {
   private static final int OK = 200;

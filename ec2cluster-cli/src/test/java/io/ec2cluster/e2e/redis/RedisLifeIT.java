@@ -73,7 +73,6 @@ class RedisLifeIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void aLostNodeIsReportedButOneThatLeftThePoolIsNot() throws IOException {
     all.forEach(node -> nodes.run(node, "init").expect(0));
     List<Node> others = all.subList(0, 2);

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Planned work on two nodes with agents and real servers. */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 class RedisMaintenanceIT {
   private final int agentPort = LoopbackPorts.free();

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** An old copy of the table, and a death while failover is paused. */
 @Tag("ci")
-@Tag("full")
 @Timeout(240)
 class RedisPrimaryReturnsIT {
   private static final int OK = 200;

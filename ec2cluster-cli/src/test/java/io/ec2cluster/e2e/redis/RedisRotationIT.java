@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Agents follow changed passwords under writes, and no server notes a failed login. */
 @Tag("ci")
-@Tag("full")
 @Timeout(900)
 class RedisRotationIT {
   private static final String REFERENCE = "password: ssm:/members";

@@ -28,11 +28,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * builds that version, and {@code ec2cluster.test.earlier} names the folder that holds it.
  */
 @Tag("ci")
+@Tag("earlier")
 @EnabledIfSystemProperty(named = "ec2cluster.test.earlier", matches = ".+")
 @Timeout(300)
 class RedisUpgradeIT {
   private static final Path EARLIER =
-      Path.of(System.getProperty("ec2cluster.test.earlier", ""), "73d5c06a", "ec2cluster");
+      Path.of(System.getProperty("ec2cluster.test.earlier", ""), "d3566c4c", "ec2cluster");
 
   private final int agentPort = LoopbackPorts.free();
   private final Map<Node, ToolRun> agents = new HashMap<>();
@@ -97,7 +98,6 @@ class RedisUpgradeIT {
   }
 
   @Test
-  @Tag("full")
   void roleIsHandedToTheEarlierVersionAndBack() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = nodes.snapshotting(nodes.node(11));

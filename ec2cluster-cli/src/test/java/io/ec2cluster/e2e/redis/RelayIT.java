@@ -65,7 +65,6 @@ class RelayIT {
   }
 
   @Test
-  @Tag("full")
   void serverGetsItsPortBackOnceDnsHasSettled() throws IOException {
     handOver("1s");
     try (RedisConnection late = connectFrom(APPLICATION)) {
@@ -82,7 +81,6 @@ class RelayIT {
   }
 
   @Test
-  @Tag("full")
   void portRefusesWithoutAPrimary() throws IOException {
     handOver("1h");
     nodes.run(successor, "failover", "pause").expect(0);

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
  * Each test has a thread of its own, which it moves into a new network namespace.
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
 class SentinelClientsIT {
   /** Longer than the clients' own timeouts, and than TCP's longest pause between two tries. */

@@ -75,7 +75,6 @@ class StrandedClientsIT {
   }
 
   @Test
-  @Tag("full")
   void writeInAScriptCostsAReaderOneConnection() throws IOException, InterruptedException {
     rejoinOpen();
     String[] script = {"EVAL", "return redis.call('INCR', 'n')", "0"};
@@ -95,7 +94,6 @@ class StrandedClientsIT {
   }
 
   @Test
-  @Tag("full")
   void clientThatHasNotWrittenYetIsDisconnectedOnceDnsHasSettled() throws IOException {
     rejoinOpen();
     edit("settle: 1h", "settle: 1s");

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The history in DynamoDB, as a person turns it on and reads it. */
 @Tag("ci")
-@Tag("full")
 @ExtendWith(MotoExtension.class)
 class HistoryOnAwsIT {
   @Test

@@ -100,7 +100,6 @@ class OwnEngineFailoverIT {
   }
 
   @Test
-  @Tag("full")
   void theScriptsRedisKeepsItsKeysThroughATakeoverAndAHandover() throws Exception {
     Document page = Document.read("applications/extending.md");
     for (int number : NODES) {
@@ -131,7 +130,6 @@ class OwnEngineFailoverIT {
   }
 
   @Test
-  @Tag("full")
   void theJobsOfASilentPrimaryMove() throws Exception {
     Path jobs = Files.writeString(folder.resolve("jobs"), JOB);
     start("cron", number -> "{jobs: %s, crontab: crontab}".formatted(jobs));

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The steps are a {@link Sample} of those that an undisturbed run reports.
  */
 @Tag("ci")
-@Tag("full")
 class ScriptCrashIT {
   private static final int PRIMARY = 11;
   private static final int REPLICA = 12;

@@ -96,7 +96,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void aDeadReplicaLeavesThePoolAndJoinsAgainWhenItIsBack() throws IOException {
     startCluster("automatic", List.of(11, 12, 13));
     nodes.start(12, "agent");
@@ -112,7 +111,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void theReplicaSaysThatItWouldTakeOverAndDoesNot() throws IOException {
     startCluster("observe");
     String before = nodes.zone();
@@ -131,7 +129,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void anEngineIsReplacedOnlyIfItsProgramSaysThatItHasCrashed() throws IOException {
     startCluster("automatic");
     nodes.replace(11, "crashed", "test -e core");
@@ -156,7 +153,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void aCommandThatAwaitsTheOfferLeavesItToTheAgent() throws IOException {
     startCluster("automatic");
     nodes.start(11, "agent");
@@ -173,7 +169,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void soDoesAHandoverOnTheCandidateThroughRemote() throws IOException {
     startCluster("automatic");
     Path folder = nodes.node(12).resolveSibling("");
@@ -194,7 +189,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void theOldPrimaryStartsAgainIfItsSuccessorDies() throws IOException {
     startCluster("automatic");
     ToolRun primary = nodes.start(11, "agent");
@@ -212,7 +206,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void anAgentPromotesWithTheSettingsOfTodayAndIgnoresWrongOnes() throws IOException {
     startCluster("automatic");
     ToolRun primary = nodes.start(11, "agent");
@@ -239,7 +232,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void aHandoverPassesOverAReplicaWithoutAnAgentUnlessThatIsNamed() throws IOException {
     startCluster("automatic", List.of(11, 12, 13));
     for (int number : new int[] {11, 13}) {
@@ -257,7 +249,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void aReplicaWithoutAnAgentIsNoReasonToStopThePrimary() throws Exception {
     startCluster("automatic");
     ToolRun primary = nodes.start(11, "agent");
@@ -281,7 +272,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void aCandidateThatFailsSaysWhyAndThePrimaryGoesOn() throws IOException {
     startAgents();
     nodes.replace(12, "hook", "echo no volume; exit 1");
@@ -297,7 +287,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void failoverIsArmedAgainAfterAHandoverWasKilled() throws Exception {
     startAgents();
     ToolRun handover = nodes.start(11, "handover", "--candidate-waits");
@@ -315,7 +304,6 @@ class ScriptFailoverIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void aMachineThatIsNoMemberGetsTheMembersVerdictAndFollowsATakeover() throws Exception {
     startCluster("automatic");
     nodes.with(13);

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The shipped command when AWS, another node or the configuration is not as it should be. */
 @Tag("ci")
-@Tag("full")
 @ExtendWith(MotoExtension.class)
 @Timeout(120)
 class ScriptFaultIT {

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Sample} is run.
  */
 @Tag("ci")
-@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 class ScriptLifeCrashIT {

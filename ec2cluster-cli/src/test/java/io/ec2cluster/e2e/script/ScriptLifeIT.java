@@ -70,7 +70,6 @@ class ScriptLifeIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void roleMovesByHandoverAndPromotionAndTheClusterIsDissolved() throws IOException {
     assertPrimary(11, 1);
 

@@ -3,7 +3,6 @@ package io.ec2cluster.e2e.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.cli.DyingProgram.Moment;
-import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +42,7 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
   public record Cluster<N extends LifecycleNodes.Member>(
       LifecycleNodes<N> nodes, List<N> members) {}
 
-  /** The operations that this class tries. Only the first one runs for every commit. */
+  /** The operations that this class tries. */
   public Stream<DynamicTest> operations() {
     return Stream.of(
         test("handover", this::handover),
@@ -56,7 +55,7 @@ public abstract class LifecycleCrashes<N extends LifecycleNodes.Member> {
 
   @TestFactory
   Stream<DynamicTest> operationsEndAlikeWhereverTheyDied() {
-    return Sample.FULL ? operations() : operations().limit(1);
+    return operations();
   }
 
   @AfterAll

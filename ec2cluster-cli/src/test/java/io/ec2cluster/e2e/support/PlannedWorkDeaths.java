@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
  * @param <N> the engine's nodes
  */
 @Tag("ci")
-@Tag("full")
 @Timeout(600)
 public abstract class PlannedWorkDeaths<N extends LifecycleNodes.Member> {
   protected final int agentPort = LoopbackPorts.free();

@@ -15,14 +15,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("ci")
 @ExtendWith(InSimulation.class)
 class AgentSimulationTest {
-  private static final long FIRST_SEED = Long.getLong("ec2cluster.sim.seed", 0);
-  private static final long SEEDS =
-      Long.getLong("ec2cluster.sim.seeds", Sample.number(25, 400, 10_000));
+  private static final long SEEDS = Long.getLong("ec2cluster.sim.seeds", Sample.number(25, 10_000));
+  private static final long FIRST_SEED = Long.getLong("ec2cluster.sim.seed", Sample.before(SEEDS));
 
   /** A prime, so that the sample has each kind of death. */
-  private static final int DEATHS_STEP = Sample.number(151, 23, 1);
+  private static final int DEATHS_STEP = Sample.number(151, 1);
 
-  private static final int CALL_OFF_STEP = Sample.number(17, 5, 1);
+  private static final int CALL_OFF_STEP = Sample.number(17, 1);
 
   @Test
   void neverTwoWritersNoLossBeyondTheLimitsAndAPrimaryAgain() {

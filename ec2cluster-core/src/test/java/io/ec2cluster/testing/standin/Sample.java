@@ -4,22 +4,23 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The cases that a long test runs: a few for every commit, more with Maven's profile {@code full},
- * and all in the exhaustive run before a release. The seed chooses among them, so that runs with
- * consecutive seeds get to every case.
+ * The cases that a long test runs: usually a few, and all in the exhaustive run before a release.
+ * The seed chooses among them, so that runs with consecutive seeds get to every case.
  */
 public final class Sample {
   /** Whether every case is run: {@code -Dec2cluster.test.exhaustive}. */
   public static final boolean EXHAUSTIVE = Boolean.getBoolean("ec2cluster.test.exhaustive");
 
-  /** Whether this is the full or the exhaustive run. */
-  public static final boolean FULL = EXHAUSTIVE || Boolean.getBoolean("ec2cluster.test.full");
-
   private Sample() {}
 
   /** The number that is meant for this run. */
-  public static int number(int everyCommit, int full, int exhaustive) {
-    return EXHAUSTIVE ? exhaustive : FULL ? full : everyCommit;
+  public static int number(int usual, int exhaustive) {
+    return EXHAUSTIVE ? exhaustive : usual;
+  }
+
+  /** How many schedules the earlier seeds have had, if each has had {@code count}. */
+  public static long before(long count) {
+    return (seed() - 1) * count;
   }
 
   /** Every {@code step}th of these cases, and at least one. The exhaustive run gets all. */

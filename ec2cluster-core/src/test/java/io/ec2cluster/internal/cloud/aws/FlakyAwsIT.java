@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The usual commands, while every request to Route 53, EC2 and DynamoDB fails once. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class FlakyAwsIT {
   private final Map<String, MemoryEngine> engines =

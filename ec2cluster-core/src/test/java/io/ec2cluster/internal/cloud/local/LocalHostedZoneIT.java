@@ -43,7 +43,6 @@ class LocalHostedZoneIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void oneOfFortyProcessesWinsACreateAndTheOthersSeeWhoDid() throws Exception {
     Path barrier = directory.resolveSibling("barrier");
     List<BufferedReader> contenders = new ArrayList<>();
@@ -72,7 +71,6 @@ class LocalHostedZoneIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void processesKilledInTheMiddleOfChangesLeaveAWholeZone() throws Exception {
     zone.apply(
         ChangeBatch.commented("given")

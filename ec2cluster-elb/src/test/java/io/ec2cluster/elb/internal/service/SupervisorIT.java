@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real supervisord with programs that run, that do not, and that cannot. */
 @Tag("ci")
-@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SupervisorIT {
   private static final String PROGRAMS =

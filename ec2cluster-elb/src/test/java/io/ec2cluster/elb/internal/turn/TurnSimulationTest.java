@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
 /**
- * The real courses on simulated fleets, by seeds: 400 of them, and 19,600 more in five shares where
- * all tests run. {@code -Dec2cluster.sim.seeds=N} runs as many, {@code -Dec2cluster.sim.seed=S}
- * replays from one.
+ * The real courses on simulated fleets, by seeds: 400 of them, and a sample of others as a long
+ * test. {@code -Dec2cluster.sim.seeds=N} runs as many, {@code -Dec2cluster.sim.seed=S} replays from
+ * one.
  */
 class TurnSimulationTest {
   private static final long FIRST = Long.getLong("ec2cluster.sim.seed", 1);
   private static final long COUNT = Long.getLong("ec2cluster.sim.seeds", 400);
-  private static final long OTHERS = Sample.number(800, 3_000, 19_600);
+  private static final long OTHERS = Sample.number(800, 19_600);
   private static final long DISTURBED = 30 * 60_000L;
   private static final long CALM = 24 * 3_600_000L;
   private static final int SETTLED_CHECK = 60_000;
@@ -64,7 +64,7 @@ class TurnSimulationTest {
   @Test
   @Tag("ci")
   void norInAnyOtherSchedule(TestReporter report) {
-    runAll(FIRST + COUNT, OTHERS, report);
+    runAll(FIRST + COUNT + Sample.before(OTHERS), OTHERS, report);
   }
 
   private static void runAll(long first, long count, TestReporter report) {

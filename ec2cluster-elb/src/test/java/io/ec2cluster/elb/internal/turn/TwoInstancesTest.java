@@ -24,7 +24,6 @@ class TwoInstancesTest {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void aFleetOfTwoInEveryOrder(TestReporter report) {
     report.publishEntry("two, one crash: " + explore(1, 2, List.of("a", "b"), 1, 0));
     report.publishEntry("two, one failure: " + explore(1, 2, List.of("a", "b"), 0, 1));

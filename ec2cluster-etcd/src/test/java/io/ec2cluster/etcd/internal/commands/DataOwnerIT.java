@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that name the cluster otherdb on a member of maindb, with real etcd. */
 @Tag("ci")
-@Tag("full")
 @Timeout(300)
 class DataOwnerIT {
   private static final String A = "127.72.9.1";

@@ -30,7 +30,6 @@ class RunCommandIT {
   @ParameterizedTest
   @MethodSource("io.ec2cluster.etcd.BuiltEtcd#packagedAndBuilt")
   @Tag("ci")
-  @Tag("full")
   void threeFoundOneClusterAndOneThatLosesEverythingIsReplaced(Path binary, @TempDir Path directory)
       throws IOException, InterruptedException {
     try (NodeFixture fixture = new NodeFixture(directory, "size: 3", binary)) {
@@ -87,7 +86,6 @@ class RunCommandIT {
 
   @Test
   @Tag("ci")
-  @Tag("full")
   void terminationStopsEtcdAndAKilledServiceIsFollowedByOneThatTakesItsEtcdOver(
       @TempDir Path directory) throws IOException, InterruptedException {
     try (NodeFixture fixture = new NodeFixture(directory, "size: 1")) {

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster of real etcd 3.4 that becomes one of 3.5 while it is written to. */
 @Tag("ci")
 @Timeout(600)
-@Tag("full")
 class UpgradeCommandIT {
   private static final String A = "127.77.0.1";
   private static final String B = "127.77.0.2";

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The records that {@code etcd run} writes, with real etcd over the local zone. */
 @Tag("ci")
 @Timeout(300)
-@Tag("full")
 class DnsRecordsIT {
   private static final String A = "127.73.0.1";
   private static final String B = "127.73.0.2";

@@ -126,7 +126,6 @@ class CopyCheckIT {
   }
 
   @Test
-  @Tag("full")
   void anotherVersionOfIcuIsRefused() {
     Path otherIcu =
         cluster.binWith(

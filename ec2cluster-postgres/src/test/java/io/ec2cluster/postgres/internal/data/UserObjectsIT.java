@@ -47,7 +47,6 @@ class UserObjectsIT {
   }
 
   @Test
-  @Tag("full")
   void sameHoldsForTheOldestVersion() throws IOException {
     Path bin = cluster.elevenBinaries();
     Path aged = aged(bin);

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** Templates written for the predecessor, on today's servers. */
 @Tag("ci")
-@Tag("full")
 class RecoveryTemplateIT {
   private final TestCluster cluster = new TestCluster(TemplateSyntax.PERCENT);
 

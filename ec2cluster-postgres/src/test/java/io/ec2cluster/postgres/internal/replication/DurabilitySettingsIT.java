@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("ci")
-@Tag("full")
 class DurabilitySettingsIT {
   private final TestCluster cluster = new TestCluster();
 

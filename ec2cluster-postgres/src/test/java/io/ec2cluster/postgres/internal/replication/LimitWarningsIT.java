@@ -24,7 +24,6 @@ class LimitWarningsIT {
   }
 
   @Test
-  @Tag("full")
   void onlyAUsersUnloggedRowsCount() throws InterruptedException {
     TestCluster.Node node = cluster.node(11);
     cluster.init(node).orThrow();
@@ -47,7 +46,6 @@ class LimitWarningsIT {
   }
 
   @Test
-  @Tag("full")
   void theFounderNamesAPgBouncerThatMayServeAnotherCluster() {
     var pooler =
         new PostgresSettings.PgBouncer(

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Promotions of real standbys that would wait for their readers for ever. Each test has one. */
 @Tag("ci")
-@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecoveryConflictsIT {
   private static final Map<String, String> PATIENT =

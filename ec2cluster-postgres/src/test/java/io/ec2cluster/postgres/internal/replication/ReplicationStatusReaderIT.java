@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 
 /** What real servers say of themselves and of others. */
 @Tag("ci")
-@Tag("full")
 class ReplicationStatusReaderIT {
   private final TestCluster cluster = new TestCluster();
   private final Node primary = cluster.node(11);

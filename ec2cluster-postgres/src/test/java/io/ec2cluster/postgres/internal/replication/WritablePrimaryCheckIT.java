@@ -21,7 +21,6 @@ import org.junit.jupiter.api.TestInstance;
 
 /** What keeps a real server from writing, as it and its replica find out. */
 @Tag("ci")
-@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WritablePrimaryCheckIT {
   private static final String SETTING = "default_transaction_read_only";

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 
 /** What the other members need when a primary changes or a member leaves, with real servers. */
 @Tag("ci")
-@Tag("full")
 class FollowPrimaryIT {
   private final TestCluster cluster = new TestCluster();
   private final Node first = cluster.node(11);

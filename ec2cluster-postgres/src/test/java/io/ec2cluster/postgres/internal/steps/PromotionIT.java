@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Promotions of real servers, interrupted ones too. */
 @Tag("ci")
-@Tag("full")
 class PromotionIT {
   private static final String TIMELINE =
       "SELECT ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int;";

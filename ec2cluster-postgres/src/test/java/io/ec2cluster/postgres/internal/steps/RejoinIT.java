@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 
 /** Former primaries that come back, with real servers. */
 @Tag("ci")
-@Tag("full")
 class RejoinIT {
   private static final Rejoining RECLONE = new Rejoining(true, false);
 

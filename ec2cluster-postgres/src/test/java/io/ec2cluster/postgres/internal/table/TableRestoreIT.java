@@ -227,7 +227,6 @@ class TableRestoreIT extends RestoredDatabases {
   }
 
   @ParameterizedTest
-  @Tag("full")
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '`',

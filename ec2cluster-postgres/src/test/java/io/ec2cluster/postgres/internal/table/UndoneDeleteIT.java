@@ -100,7 +100,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void dependentsThatWereForgottenComeBackInASecondRun() throws InterruptedException {
     backUp(
         SHOP
@@ -160,7 +159,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void theKeysOfNewerVersionsAreUnderstood() throws InterruptedException {
     assumeTrue(server.layout().version() >= 15);
     backUp(
@@ -177,7 +175,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void aRowWhoseOtherParentIsGoneGetsWhatThatDeleteWouldHaveDone() throws InterruptedException {
     backUp(
         SHOP
@@ -213,7 +210,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void anApplicationsOwnCascadeIsUndoneToo() throws InterruptedException {
     backUp(SHOP.replaceAll("ON DELETE (CASCADE|SET NULL)", ""));
     sql(
@@ -238,7 +234,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void dependentsThatCannotBeMergedAreNamedAndStopNothing() throws InterruptedException {
     backUp(
         """
@@ -265,7 +260,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void aRowWithoutAKeyIsNotDoubledByASecondRun() throws InterruptedException {
     backUp(
         SHOP
@@ -280,7 +274,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void constraintsOfOnePartitionHoldOnlyThere() throws InterruptedException {
     backUp(
         """
@@ -341,7 +334,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void extensionsLargeValuesAndAKeyThatWasAddedSinceAreNoObstacle() throws InterruptedException {
     String key =
         "ALTER TABLE files ADD FOREIGN KEY (owner) REFERENCES auth.users (mail) ON DELETE CASCADE;";
@@ -366,7 +358,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void aCheckThatReadsAnotherRestoredTableHoldsNoRowBack() throws InterruptedException {
     backUp(
         SHOP
@@ -383,7 +374,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void aDroppedTableComesBackWithoutTheRowsThatNeverHadAParent() throws InterruptedException {
     backUp(
         SHOP
@@ -394,7 +384,6 @@ class UndoneDeleteIT extends RestoredDatabases {
   }
 
   @Test
-  @Tag("full")
   void aTruncateIsUndoneAndSubscribersGetWhatWasWritten() throws InterruptedException {
     backUp(
         SHOP

@@ -65,7 +65,6 @@ class HaproxyRestartIT {
   }
 
   @Test
-  @Tag("full")
   void reloadDuringTheRestartDoesNotPutABadReleaseIn() throws Exception {
     RealHaproxy haproxy = start("check inter 1h", "");
 
@@ -79,7 +78,6 @@ class HaproxyRestartIT {
   }
 
   @Test
-  @Tag("full")
   void trackingServerWaitsForTheCheckThatItTracks() throws Exception {
     RealHaproxy haproxy =
         start("track checked/web1", "backend checked\n" + first.line("check inter 1h"));
@@ -139,7 +137,6 @@ class HaproxyRestartIT {
   }
 
   @Test
-  @Tag("full")
   void stickyRequestsAreNotCutByOptionPersist() throws Exception {
     assertRefusedWithoutHarm(start("", "    option persist\n"), "option persist");
   }
