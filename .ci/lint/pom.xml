@@ -142,7 +142,6 @@
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>net.java.dev.jna</groupId>
@@ -215,6 +214,7 @@
                 <source>../../ec2cluster-elb/src/main/java</source>
                 <source>../../ec2cluster-cli/src/main/java</source>
                 <source>../../ec2cluster-cli/junit/src/main/java</source>
+                <source>../ring/src/main/java</source>
               </sources>
             </configuration>
           </execution>
@@ -234,6 +234,7 @@
                 <source>../../ec2cluster-elb/src/test/java</source>
                 <source>../../ec2cluster-cli/src/test/java</source>
                 <source>../../ec2cluster-cli/junit/src/test/java</source>
+                <source>../ring/src/test/java</source>
               </sources>
             </configuration>
           </execution>
