@@ -37,6 +37,8 @@ public record Report(
     List<StepReport> steps,
     List<String> notes,
     Optional<String> conclusion) {
+  private static final int INCOMPLETE = 10;
+
   /** Copies the lists. */
   public Report {
     steps = List.copyOf(steps);
@@ -44,12 +46,31 @@ public record Report(
   }
 
   /**
-   * This report, if the outcome is {@link Outcome#DONE}.
+   * What is missing of the result that was asked for, although the operation has run to its end.
+   * The list is empty after a failure, and for a node that has its role after {@code init}.
+   */
+  public List<String> left() {
+    if (outcome != Outcome.DONE || (operation.equals("init") && role.isPresent())) {
+      return List.of();
+    }
+    return steps.stream()
+        .filter(step -> step.outcome() == StepOutcome.NOT_DONE)
+        .flatMap(step -> step.detail().lines())
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * This report, if the outcome is {@link Outcome#DONE} and nothing is {@linkplain #left left}.
    *
-   * @throws Ec2ClusterException otherwise: the subclass for the outcome, with the report's message
+   * @throws Ec2ClusterException otherwise: the subclass for the outcome, with the report's message,
+   *     or an {@link EnvironmentException} that says what is left
    * @throws IllegalStateException after a fault in ec2cluster or in an engine module
    */
   public Report orThrow() {
+    if (!left().isEmpty()) {
+      throw new EnvironmentException("not all was done: " + String.join("; ", left()));
+    }
     return switch (outcome) {
       case DONE -> this;
       case INTERNAL_ERROR -> throw new IllegalStateException(message);
@@ -61,9 +82,9 @@ public record Report(
     };
   }
 
-  /** The exit code of a process that ends with this report. */
+  /** The exit code of a process that ends with this report: 10 if something is left. */
   public int exitCode() {
-    return outcome.exitCode();
+    return left().isEmpty() ? outcome.exitCode() : INCOMPLETE;
   }
 
   /**
@@ -73,8 +94,8 @@ public record Report(
    * @param description what it does
    * @param outcome how it ended
    * @param elapsed how long it took
-   * @param detail the error of a failure, in a dry run why the step cannot be checked yet; else
-   *     empty
+   * @param detail the error of a failure, what a step has left undone, or in a dry run why the step
+   *     cannot be checked yet; else empty
    * @param branch in a dry run, the branch that the step belongs to: {@code primary}, or {@code
    *     primary, founder} for a nested choice; empty for a step that runs in every case
    */

@@ -27,6 +27,7 @@ class FirstRestoreIT {
           """
           run latest,   i-2, true,    0, 0, --to latest;--to table;
           run noon,     i-2, true,    0, 0, --to noon --accept-data-loss;--to table;
+          run latest,   i-2, true,   10, 0, --to latest;--to table;
           run noon,     i-1, true,    0, 0, ''
           run noon,     i-2, exit 10, 0, 0, ''
           run noon,     i-2, exit 5,  0, 0, ''

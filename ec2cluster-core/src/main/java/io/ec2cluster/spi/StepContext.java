@@ -20,10 +20,18 @@ public interface StepContext {
   void note(String message);
 
   /**
-   * Adds a line to the report that says why this step does not do what its name says. It then ends
-   * as not done, which fails nothing.
+   * Says that a part of the result that was asked for is missing, and what to do about it. The run
+   * goes on, and its command ends with exit code 10.
    */
-  default void notDone(String why) {
+  default void notDone(String what) {
+    note(what);
+  }
+
+  /**
+   * Says why this step does not do what its name says, where the result that was asked for does not
+   * depend on the step. The exit code stays 0.
+   */
+  default void skipped(String why) {
     note(why);
   }
 

@@ -144,7 +144,7 @@ class RightsAndExtensionsIT {
                 settings
                     .databases(more)
                     .settings(Map.of("shared_preload_libraries", "pg_stat_statements")));
-    assertThat(reload(loading, 0).notes())
+    assertThat(reload(loading, 0).left())
         .anyMatch(note -> note.contains("was not created") && note.contains("waits for a restart"));
     inShop(node, "DROP VIEW pg_stat_statements");
     cluster.stop(node, "fast");

@@ -146,7 +146,7 @@ class ClusterConfigIT extends ClusterConfigScenario {
 
     assertThat(
             onLaptop("config", "apply", file(SMALL + ", work_mem: 9MB", users))
-                .expect(0)
+                .expect(10)
                 .toString())
         .contains("'dba' keeps its password", "'heir' keeps its password");
 

@@ -55,7 +55,7 @@ class GrownDatabaseIT {
       String time = backed.write(first, 2);
       backed.write(first, 3);
 
-      assertThat(nodes.run(first, "backup", "verify").expect(0).output())
+      assertThat(nodes.run(first, "backup", "verify").expect(10).output())
           .contains("only the checksums");
       assertThat(nodes.status(first).expect(0).output())
           .contains("restore-limited", DISCARD, "the last trial only compared checksums")

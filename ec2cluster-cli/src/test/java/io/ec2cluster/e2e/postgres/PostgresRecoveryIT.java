@@ -124,7 +124,8 @@ class PostgresRecoveryIT {
       file.writeBytes("damage");
     }
 
-    assertThat(nodes.run(first, "backup", "now").output()).contains("is damaged", "checksum");
+    assertThat(nodes.run(first, "backup", "now").expect(10).output())
+        .contains("is damaged", "checksum");
     assertThat(nodes.status(first).expect(10).output()).contains("wrong checksums");
   }
 
@@ -376,7 +377,7 @@ class PostgresRecoveryIT {
     nodes.awaitSql(
         first, "SELECT last_failed_time > last_archived_time FROM pg_stat_archiver", "t");
 
-    assertThat(backed.restore(first, time, ACCEPT).expect(0).output())
+    assertThat(backed.restore(first, time, ACCEPT).expect(10).output())
         .contains("has no backup yet");
 
     assertThat(nodes.sql(first, ROWS)).isEqualTo("1,2");

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * The context of a step that runs as a part of another one. What it leaves undone is noted, and
- * does not make the other step count as not done.
+ * The context of a step that runs as a part of another one. What it leaves undone, the other step
+ * leaves undone. What it skips is only noted.
  */
 public class NestedStepContext implements StepContext {
   protected final StepContext outer;
@@ -32,6 +32,11 @@ public class NestedStepContext implements StepContext {
   @Override
   public void note(String message) {
     outer.note(message);
+  }
+
+  @Override
+  public void notDone(String what) {
+    outer.notDone(what);
   }
 
   @Override

@@ -94,7 +94,7 @@ final class PlanExecution {
       if (context.isDone()) {
         journal.markActed();
       }
-      journal.end(context.isDone() ? StepOutcome.DONE : StepOutcome.NOT_DONE, "");
+      journal.end(context.isDone() ? StepOutcome.DONE : StepOutcome.NOT_DONE, context.left());
       return true;
     } catch (InterruptedException | RuntimeException | Error thrown) {
       RunFailure found = RunFailure.of(thrown, Thread.currentThread().isInterrupted());
@@ -147,7 +147,8 @@ final class PlanExecution {
     Optional<RunFailure> failed = shielded(finalizer.action(), context);
     StepOutcome ended = context.isDone() ? StepOutcome.DONE : StepOutcome.NOT_DONE;
     journal.end(
-        failed.isEmpty() ? ended : StepOutcome.FAILED, failed.map(RunFailure::message).orElse(""));
+        failed.isEmpty() ? ended : StepOutcome.FAILED,
+        failed.map(RunFailure::message).orElse(context.left()));
     failed.ifPresent(found -> fail(finalizer.name(), found));
   }
 

@@ -7,6 +7,8 @@ import io.ec2cluster.internal.os.text.Durations;
 import io.ec2cluster.internal.os.threads.Backoff;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -22,6 +24,7 @@ public final class RunContext implements StepContext {
   private final ProgressListener listener;
   private final Consumer<String> notes;
   private final AtomicBoolean done;
+  private final Set<String> left;
 
   /**
    * A context without a deadline.
@@ -35,7 +38,7 @@ public final class RunContext implements StepContext {
       RandomGenerator random,
       ProgressListener listener,
       Consumer<String> notes) {
-    this(step, time, random, listener, notes, new AtomicBoolean(true));
+    this(step, time, random, listener, notes, new AtomicBoolean(true), new CopyOnWriteArraySet<>());
   }
 
   private RunContext(
@@ -44,24 +47,31 @@ public final class RunContext implements StepContext {
       RandomGenerator random,
       ProgressListener listener,
       Consumer<String> notes,
-      AtomicBoolean done) {
+      AtomicBoolean done,
+      Set<String> left) {
     this.step = step;
     this.time = time;
     this.random = random;
     this.listener = listener;
     this.notes = notes;
     this.done = done;
+    this.left = left;
   }
 
   /** A copy whose clock ends pauses at a deadline. */
   RunContext bounded(Duration deadline) {
     return new RunContext(
-        step, new DeadlineClock(step, deadline, time), random, listener, notes, done);
+        step, new DeadlineClock(step, deadline, time), random, listener, notes, done, left);
   }
 
   /** Whether nothing has said that the step is not done. */
   boolean isDone() {
     return done.get();
+  }
+
+  /** What the step has left undone, in lines; empty if it has at most skipped something. */
+  String left() {
+    return String.join("\n", left);
   }
 
   @Override
@@ -80,7 +90,13 @@ public final class RunContext implements StepContext {
   }
 
   @Override
-  public void notDone(String why) {
+  public void notDone(String what) {
+    left.add(what);
+    skipped(what);
+  }
+
+  @Override
+  public void skipped(String why) {
     done.set(false);
     note(why);
   }

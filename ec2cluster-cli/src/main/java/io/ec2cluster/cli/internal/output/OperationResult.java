@@ -24,6 +24,7 @@ import java.util.OptionalLong;
  * @param dryRun whether this was a dry run, which changes nothing
  * @param steps the steps, in order
  * @param notes what a person should know
+ * @param left what is missing of the result that was asked for
  * @param problems what is wrong with the configuration or the options
  * @param answer the answer of a query
  */
@@ -40,6 +41,7 @@ record OperationResult(
     boolean dryRun,
     List<StepResult> steps,
     List<String> notes,
+    List<String> left,
     List<? extends Record> problems,
     Optional<Record> answer) {
 
@@ -50,8 +52,8 @@ record OperationResult(
    * @param description what it does
    * @param outcome how the step ended
    * @param elapsedMillis how long it took
-   * @param detail the error of a failed step; in a dry run, why the step cannot be checked now;
-   *     otherwise empty
+   * @param detail the error of a failed step; what a step has left undone; in a dry run, why the
+   *     step cannot be checked now; otherwise empty
    * @param branch in a dry run, the branch of the plan that the step belongs to
    */
   record StepResult(
@@ -87,6 +89,7 @@ record OperationResult(
         report.dryRun(),
         report.steps().stream().map(StepResult::of).toList(),
         report.notes(),
+        report.left(),
         List.of(),
         Optional.empty());
   }
@@ -131,6 +134,7 @@ record OperationResult(
         exitCode,
         message,
         false,
+        List.of(),
         List.of(),
         List.of(),
         problems,

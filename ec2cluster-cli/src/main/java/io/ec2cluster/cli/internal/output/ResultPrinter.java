@@ -41,9 +41,12 @@ public final class ResultPrinter {
       out.print(plan(report.steps()));
     }
     boolean brief = interactive && !verbose && !report.dryRun() && report.outcome() == Outcome.DONE;
-    printNotes(brief ? RoutineNotes.removedFrom(report.notes()) : report.notes());
+    List<String> left = report.left();
+    List<String> notes = report.notes().stream().filter(note -> !left.contains(note)).toList();
+    printNotes(brief ? RoutineNotes.removedFrom(notes) : notes);
     if (report.outcome() == Outcome.DONE) {
       err.println(report.conclusion().orElse(report.message()));
+      left.forEach(what -> err.println("ec2cluster: " + colours.alarm("not done:") + " " + what));
     } else {
       complain(report.outcome(), report.message());
     }

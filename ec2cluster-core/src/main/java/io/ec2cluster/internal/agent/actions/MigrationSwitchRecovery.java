@@ -2,6 +2,7 @@ package io.ec2cluster.internal.agent.actions;
 
 import com.google.common.base.Suppliers;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.Report;
 import io.ec2cluster.Time;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
@@ -52,11 +53,12 @@ public final class MigrationSwitchRecovery {
     seen = recovery.isPresent();
     failed = due;
     if (due) {
-      engine
-          .runBecause("the command has died", recovery.orElseThrow())
-          .orThrow()
-          .conclusion()
-          .ifPresent(log::warn);
+      Report report = engine.runBecause("the command has died", recovery.orElseThrow());
+      if (report.left().isEmpty()) {
+        report.orThrow();
+      }
+      report.left().forEach(log::warn);
+      report.conclusion().ifPresent(log::warn);
       failed = false;
     }
   }

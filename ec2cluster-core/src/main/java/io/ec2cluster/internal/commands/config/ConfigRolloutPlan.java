@@ -59,6 +59,7 @@ final class ConfigRolloutPlan {
   private final ChangeEffects effects;
   private final ConfigRolloutLock reservation;
   private final List<String> asked = new ArrayList<>();
+  private Optional<RollingRestart> rollout = Optional.empty();
 
   ConfigRolloutPlan(OperationContext context, SharedConfig config, ApplyOptions options)
       throws InterruptedException {
@@ -233,6 +234,7 @@ final class ConfigRolloutPlan {
   private void rollOut(Plan.Builder plan, RoleEngine role, OperationContext withNext) {
     Set<String> names = changes.stream().map(ConfigChange::name).collect(Collectors.toSet());
     RollingRestart roll = RollingRestart.forSettings(withNext, role, names, options.skip());
+    rollout = Optional.of(roll);
     List<Member> members = roll.members();
     Member first = members.get(0);
     if (!needRestart().isEmpty()) {
@@ -332,6 +334,7 @@ final class ConfigRolloutPlan {
         .action(step -> {
           reservation.commit();
           reservation.stopRenewing();
+          rollout.ifPresent(roll -> roll.reportLeft(step));
           file.ifPresent(
               one -> one.markApplied(reservation.version().orElseThrow().number(), step));
         });

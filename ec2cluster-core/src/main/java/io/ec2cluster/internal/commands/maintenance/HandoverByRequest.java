@@ -67,15 +67,18 @@ final class HandoverByRequest implements PrimaryCall {
             "Ask the agent of %s to hand over to %s"
                 .formatted(record.owner(), options.to().orElse("the most advanced replica")))
         .doneIf(() -> isDone(options))
-        .action(step ->
-            WorkRequests.require(
-                requests.ask(
-                    engine.id(),
-                    WorkRequest.Kind.HANDOVER,
-                    primary,
-                    record.epoch(),
-                    options.to(),
-                    step)));
+        .action(step -> {
+          WorkRequest answer =
+              requests.ask(
+                  engine.id(),
+                  WorkRequest.Kind.HANDOVER,
+                  primary,
+                  record.epoch(),
+                  options.to(),
+                  step);
+          WorkRequests.require(answer);
+          answer.left().forEach(step::notDone);
+        });
   }
 
   private boolean isDone(HandoverOptions options) {

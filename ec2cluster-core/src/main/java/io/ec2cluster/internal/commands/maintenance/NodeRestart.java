@@ -144,7 +144,7 @@ public final class NodeRestart {
     try {
       var _ = MemberFacts.publish(context, node);
     } catch (EnvironmentException failed) {
-      step.notDone("'ec2cluster status' on other nodes may be out of date: " + failed.getMessage());
+      step.skipped("'ec2cluster status' on other nodes may be out of date: " + failed.getMessage());
     }
   }
 
@@ -248,7 +248,7 @@ public final class NodeRestart {
         })
         .action(step -> {
           if (pool.leave(pool.view(), false) == PoolDeparture.Kind.LAST) {
-            step.notDone(
+            step.skipped(
                 "it stays in the replica pool, because no other healthy replica would be left");
             return;
           }

@@ -82,6 +82,10 @@ public final class RollingRestart {
   private final List<Member> replicas = new ArrayList<>();
   private final Map<String, MemberFacts> facts = new HashMap<>();
   private final Set<String> done = new TreeSet<>();
+
+  /** What each member has left undone when it last took its settings. */
+  private final Map<String, List<String>> left = new TreeMap<>();
+
   private long epoch;
 
   /** That of {@code restart --all}. */
@@ -444,7 +448,20 @@ public final class RollingRestart {
 
   private WorkRequest ask(WorkRequest.Kind kind, Member member, StepContext step)
       throws InterruptedException {
-    return requests.ask(engine, kind, member, epoch, Optional.empty(), step);
+    WorkRequest answer = requests.ask(engine, kind, member, epoch, Optional.empty(), step);
+    if (kind == WorkRequest.Kind.CONFIGURE || kind == WorkRequest.Kind.RELOAD) {
+      // A later reload may do it, for example create an extension that has waited for a restart.
+      left.put(member.instanceId(), answer.left());
+    } else {
+      answer.left().forEach(step::note);
+    }
+    return answer;
+  }
+
+  /** Says what the members have left undone of their settings. */
+  public void reportLeft(StepContext step) {
+    left.values().stream().flatMap(List::stream).forEach(step::notDone);
+    left.clear();
   }
 
   private void markDone(Member member, StepContext step) throws InterruptedException {
@@ -463,14 +480,15 @@ public final class RollingRestart {
     replicas.stream()
         .filter(replica -> isPaused(replica) && isDue(replica))
         .forEach(replica -> step.notDone(staysPaused(replica.instanceId())));
-    List<String> left =
+    reportLeft(step);
+    List<String> waiting =
         members().stream()
             .filter(member -> isPending(member) && !isPaused(member))
             .map(Member::instanceId)
             .toList();
-    if (!left.isEmpty()) {
+    if (!waiting.isEmpty()) {
       throw new DeadlineException(
-          String.join(", ", left)
+          String.join(", ", waiting)
               + " still waits for a restart: see 'ec2cluster status', then run this again");
     }
     note("at=0");

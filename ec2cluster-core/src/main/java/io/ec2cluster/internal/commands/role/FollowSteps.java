@@ -2,6 +2,7 @@ package io.ec2cluster.internal.commands.role;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.plan.NestedStepContext;
 import io.ec2cluster.internal.primary.election.Leader;
 import io.ec2cluster.internal.primary.steps.EnginePresence;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
@@ -77,9 +78,7 @@ final class FollowSteps {
         following.action().run(step);
       } catch (DivergedException ahead) {
         new StoredRoleState(context).recordDemotion(String.valueOf(ahead.getMessage()), step);
-        for (Step stop : node.stop()) {
-          stop.action().run(step);
-        }
+        NestedStepContext.run(node.stop(), step);
         throw new RefusedException(
             "this replica has data that the new primary lacks: it was stopped, and the agent"
                 + " lets it rejoin",

@@ -191,7 +191,7 @@ final class PoolCheckPlan {
               } else if (!context.settings().staleReads() && isServedByAnother(record)) {
                 passesReaders.set(true);
               } else {
-                step.notDone(
+                step.skipped(
                     "goes on serving readers until the replica pool has a healthy member, although "
                         + why);
               }

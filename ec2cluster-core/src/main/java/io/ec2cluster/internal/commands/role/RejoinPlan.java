@@ -100,7 +100,7 @@ final class RejoinPlan {
               .description("Let readers go elsewhere while this node is out of service")
               .action(step -> {
                 if (pool.leave(pool.view(), false) == PoolDeparture.Kind.LAST) {
-                  step.notDone("stays in " + pool.name() + ", which has no other healthy replica");
+                  step.skipped("stays in " + pool.name() + ", which has no other healthy replica");
                 }
               }));
     }

@@ -10,8 +10,11 @@ import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.internal.os.text.QueryString;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A request to one member's agent, and later its answer. A cluster has one record for it, so one
@@ -43,6 +46,9 @@ public record WorkRequest(
   static final Duration LIFE = Duration.ofMinutes(1);
 
   private static final int LONGEST_MESSAGE = 4000;
+
+  /** Begins a line of an answer that says what the member has left undone. */
+  private static final String LEFT = "not done: ";
 
   /** The argument's stored name, which earlier versions read. */
   private static final String ARGUMENT = "successor";
@@ -103,7 +109,30 @@ public record WorkRequest(
     }
     boolean whole =
         report.steps().stream().noneMatch(step -> step.outcome() == StepOutcome.NOT_DONE);
-    return answered(Outcome.DONE, whole ? "" : String.join("\n", report.notes()));
+    List<String> left = report.left();
+    Stream<String> lines =
+        Stream.concat(
+            left.stream().map(what -> LEFT + what),
+            report.notes().stream().filter(note -> !left.contains(note)));
+    return answered(Outcome.DONE, whole ? "" : lines.collect(Collectors.joining("\n")));
+  }
+
+  /** What the member has left undone of a change that has run to its end. */
+  public List<String> left() {
+    return message
+        .lines()
+        .filter(line -> line.startsWith(LEFT))
+        .map(line -> "on " + member + ": " + line.substring(LEFT.length()))
+        .toList();
+  }
+
+  /** The other lines of that answer. */
+  List<String> notes() {
+    return message
+        .lines()
+        .filter(line -> !line.startsWith(LEFT))
+        .map(line -> "on " + member + ": " + line)
+        .toList();
   }
 
   /** The answer if another operation has the node's lock. */

@@ -189,7 +189,7 @@ public final class WorkRequests {
       ownId = request.id();
       WorkRequest answer = awaitAnswer(request, agent, step, waiting);
       if (!answer.isQuestion() && answer.outcome().equals(Optional.of(Outcome.DONE))) {
-        answer.message().lines().forEach(note -> step.note("on " + answer.member() + ": " + note));
+        answer.notes().forEach(step::note);
       }
       return answer;
     } finally {

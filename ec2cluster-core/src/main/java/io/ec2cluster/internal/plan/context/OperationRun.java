@@ -232,9 +232,16 @@ public final class OperationRun implements NodeContext.PlanExecution {
 
   /** For people, to whom the number of the steps says nothing. */
   private static String ended(RunResult result) {
+    if (result.steps().stream().anyMatch(OperationRun::hasLeftSomething)) {
+      return "partly done";
+    }
     return result.steps().stream().anyMatch(step -> step.outcome() == StepOutcome.DONE)
         ? "done"
         : "nothing to do";
+  }
+
+  private static boolean hasLeftSomething(Report.StepReport step) {
+    return step.outcome() == StepOutcome.NOT_DONE && !step.detail().isEmpty();
   }
 
   private List<String> metadataNotes() {

@@ -56,7 +56,7 @@ record HookProgram(String name, ConfiguredProgram program, Hook.Policy policy) {
       if (policy == Hook.Policy.FAIL || failure.outcome() == Outcome.INTERRUPTED) {
         throw failure;
       }
-      step.notDone(
+      step.skipped(
           "hook %s failed; its policy is to warn, so that is all: %s"
               .formatted(name, failure.getMessage()));
       return false;

@@ -237,7 +237,7 @@ public final class ReaderPool {
                   set -> !dead.contains(set.weighted().orElseThrow().setIdentifier()),
                   allowEmpty);
           if (kind == PoolDeparture.Kind.LAST) {
-            step.notDone(gone + (one ? "stays" : "stay") + " until another member joins " + name);
+            step.skipped(gone + (one ? "stays" : "stay") + " until another member joins " + name);
           } else {
             step.note(gone + "out of " + name);
           }

@@ -52,7 +52,7 @@ public final class BaseCopyLock implements AutoCloseable {
         step.progress("waiting until another node has finished copying the primary");
       }
     } catch (EnvironmentException notAsked) {
-      step.notDone("whether another node copies is not known: " + notAsked.getMessage());
+      step.skipped("whether another node copies is not known: " + notAsked.getMessage());
     }
   }
 

@@ -76,7 +76,7 @@ final class ReplicaStepContext extends NestedStepContext {
   }
 
   @Override
-  public void notDone(String why) {
-    outer.notDone(why);
+  public void skipped(String why) {
+    outer.skipped(why);
   }
 }

@@ -9,6 +9,7 @@ import io.ec2cluster.internal.os.state.StartPermit;
 import io.ec2cluster.internal.os.text.CommandText;
 import io.ec2cluster.internal.os.text.Nonces;
 import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.plan.NestedStepContext;
 import io.ec2cluster.internal.plan.context.RunTrace;
 import io.ec2cluster.internal.plan.hook.HookPhase;
 import io.ec2cluster.internal.plan.hook.PhaseHooks;
@@ -245,7 +246,7 @@ public final class RoleSteps {
               node.lostCommits().orElseThrow(),
               Nonces.fresh(context.random()));
     } catch (EnvironmentException unwritten) {
-      step.notDone("'ec2cluster failover' does not show the loss: " + unwritten.getMessage());
+      step.skipped("'ec2cluster failover' does not show the loss: " + unwritten.getMessage());
     }
   }
 
@@ -320,7 +321,7 @@ public final class RoleSteps {
         NodeCopy.whyBehind(context)
             .or(() -> ServerStatus.hold(node).flatMap(any -> node.unfitForReaders()));
     if (behind.isPresent()) {
-      step.notDone("the agent adds this node to the replica pool later, because " + behind.get());
+      step.skipped("the agent adds this node to the replica pool later, because " + behind.get());
     } else {
       step.progress(PoolEntry.join(context, node, candidate.target()));
     }
@@ -410,9 +411,7 @@ public final class RoleSteps {
 
   /** Stops the engine at once and makes sure that it has stopped. */
   public void stopEngine(StepContext step) throws InterruptedException {
-    for (Step stop : node.stop()) {
-      stop.action().run(step);
-    }
+    NestedStepContext.run(node.stop(), step);
     presence().engineStopped();
   }
 

@@ -100,7 +100,7 @@ final class FinalPosition {
   private void awaitReceived(Member candidate, StepContext step) throws InterruptedException {
     last = ofStopped();
     if (last.isEmpty()) {
-      step.notDone(
+      step.skipped(
           "this engine reports no positions: that " + candidate + " has everything is not proven");
       return;
     }
@@ -167,7 +167,7 @@ final class FinalPosition {
                 RECEIVE_TIMEOUT,
                 () -> hasReached.test(wanted));
           } else if (!hasReached.test(wanted)) {
-            step.notDone(
+            step.skipped(
                 "forced: the primary handed over at %s, what this node lacks of that is lost"
                     .formatted(wanted.text()));
           }

@@ -50,7 +50,7 @@ record HandoverCatchUp(EngineNode node, Duration deadline, boolean required) {
             if (required) {
               throw behind;
             }
-            step.notDone("a replica has not caught up, so clients may have to wait for it");
+            step.skipped("a replica has not caught up, so clients may have to wait for it");
           }
         });
   }

@@ -382,7 +382,7 @@ public abstract sealed class Promotion permits PromotionByHeartbeats, PromotionW
       try {
         helpful.action().run(step);
       } catch (EnvironmentException | DeadlineException failed) {
-        step.notDone(helpful.name() + ": " + failed.getMessage());
+        step.skipped(helpful.name() + ": " + failed.getMessage());
       }
     });
   }

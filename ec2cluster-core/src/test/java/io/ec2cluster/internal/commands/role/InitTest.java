@@ -133,6 +133,17 @@ class InitTest {
   }
 
   @Test
+  void aStopWhoseCheckSaysDoneDoesNotAct() {
+    first.stopChecks = true;
+    first.failingAct = Optional.of("start primary");
+
+    assertThat(init(1, first).outcome()).isEqualTo(Outcome.ENVIRONMENT_FAILED);
+
+    assertThat(first.acts).endsWith("start primary");
+    assertThat(init(2, second).role()).contains("primary");
+  }
+
+  @Test
   void anEngineThatWasInUseIsNeverStoppedByAnInitThatFails() {
     first.holds("data-1", Role.PRIMARY);
     first.running = Optional.of(Role.PRIMARY);

@@ -61,6 +61,9 @@ public class MemoryEngine implements RoleEngine, EngineNode {
   /** It did not stop in order, so that its position is not known. */
   boolean crashed;
 
+  /** Its step that stops the server has a check. */
+  boolean stopChecks;
+
   /** In a handover it stops in two parts. */
   boolean lingers;
 
@@ -202,6 +205,15 @@ public class MemoryEngine implements RoleEngine, EngineNode {
 
   @Override
   public List<Step> stop() {
+    if (stopChecks) {
+      return List.of(
+          Step.named("stop")
+              .doneIf(() -> running.isEmpty())
+              .action(_ -> {
+                acts.add("stop");
+                running = Optional.empty();
+              }));
+    }
     return List.of(
         step(
             "stop",

@@ -122,7 +122,7 @@ public final class BuiltInPooler implements ManagedPooler {
         "waiting up to %s for the pooler's transactions (--deadline)"
             .formatted(TimeLimit.rounded(deadline)));
     if (!new PoolerProcess(server.get()).stop(deadline)) {
-      step.notDone(
+      step.skipped(
           "the pooler's transactions that still ran after %s (--deadline) were cut off"
               .formatted(TimeLimit.rounded(deadline)));
     }

@@ -176,7 +176,7 @@ public final class PasswordRotation {
       others.add(server.instanceId());
     }
     if (!others.isEmpty()) {
-      step.notDone(
+      step.skipped(
           "the change of the members' password waits for %s to log in as '%s'"
               .formatted(String.join(", ", others), role));
     }

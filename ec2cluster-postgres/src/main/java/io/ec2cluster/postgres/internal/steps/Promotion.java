@@ -296,7 +296,7 @@ public final class Promotion {
                       + "]::name[]) AS name WHERE NOT EXISTS"
                       + " (SELECT FROM pg_replication_slots WHERE slot_name = name);");
     } catch (EnvironmentException refused) {
-      step.notDone("no slots were made for the other members: " + refused.getMessage());
+      step.skipped("no slots were made for the other members: " + refused.getMessage());
     }
   }
 }

@@ -42,7 +42,7 @@ final class SwitchToPrimaryName {
   void follow(StepContext step) throws InterruptedException {
     Optional<String> name = awaitName(step);
     if (name.isEmpty()) {
-      step.notDone(
+      step.skipped(
           "the replica connects to the primary by the address "
               + assignment.get().primary().address()
               + " for now, because DNS may still give an old answer for "

@@ -4,6 +4,7 @@ import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.postgres.internal.format.SqlQuoting;
+import io.ec2cluster.spi.StepContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,14 +58,15 @@ final class Merge {
   private final Selection selection = new Selection(sandbox);
   private final List<MergedTable> tables = new ArrayList<>();
   private final List<References> references = new ArrayList<>();
-  private final List<String> notes = new ArrayList<>();
+  private final List<String> leftOut = new ArrayList<>();
+  private List<Database.Row> printed = List.of();
 
   private Merge(Database database) {
     this.database = database;
   }
 
-  /** Merges the copies, and returns what a person should know about the result. */
-  static List<String> run(Database database, Map<SavedTable, CopySchema> copies, Instant time)
+  /** Merges the copies, and returns the merge once it is committed. */
+  static Merge run(Database database, Map<SavedTable, CopySchema> copies, Instant time)
       throws InterruptedException {
     Merge merge = new Merge(database);
     for (Map.Entry<SavedTable, CopySchema> copy : copies.entrySet()) {
@@ -74,7 +76,14 @@ final class Merge {
     merge.stage(unfinished);
     merge.choose();
     merge.write();
-    return merge.commit(unfinished);
+    merge.commit(unfinished);
+    return merge;
+  }
+
+  /** Says what has come back, and what has not. */
+  void report(StepContext step) {
+    leftOut.forEach(step::notDone);
+    selection.report(printed, step);
   }
 
   /** A dependent that cannot be merged does not stop the others. */
@@ -90,7 +99,7 @@ final class Merge {
         throw new RefusedException(
             "%s cannot be merged: %s".formatted(then.name(), obstacle.get()));
       }
-      notes.add("not merged: %s: %s".formatted(then.name(), obstacle.get()));
+      leftOut.add("not merged: %s: %s".formatted(then.name(), obstacle.get()));
       return;
     }
     Table today = found.orElse(then);
@@ -164,7 +173,7 @@ final class Merge {
     forDropped(DroppedTables::finish);
   }
 
-  private List<String> commit(UnfinishedMerges unfinished) throws InterruptedException {
+  private void commit(UnfinishedMerges unfinished) throws InterruptedException {
     for (MergedTable table : tables) {
       table.keepSkipped(selection);
       unfinished.keep(
@@ -176,8 +185,7 @@ final class Merge {
       (table.isDropped() ? sequences.pastReferences(database) : sequences)
           .advance(sandbox, table.columns(), table.staged());
     }
-    notes.addAll(selection.notes(sandbox.commit(database)));
-    return notes;
+    printed = sandbox.commit(database);
   }
 
   private boolean takesPart(String name) {

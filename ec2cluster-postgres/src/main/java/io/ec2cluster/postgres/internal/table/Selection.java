@@ -2,8 +2,11 @@ package io.ec2cluster.postgres.internal.table;
 
 import static io.ec2cluster.postgres.internal.format.SqlQuoting.literal;
 
+import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -51,6 +54,7 @@ final class Selection {
   private final Sandbox sandbox;
   private final StringBuilder reasons = new StringBuilder("(NULL, NULL)");
   private final List<Outcome> outcomes = new ArrayList<>();
+  private final Set<Integer> skips = new HashSet<>();
 
   Selection(Sandbox sandbox) {
     this.sandbox = sandbox;
@@ -86,6 +90,7 @@ final class Selection {
   int skip(Table table, String why) {
     int outcome =
         outcome("skipped: ", " rows of %s, because %s".formatted(table.name(), why), false);
+    skips.add(outcome);
     reasons.append(", (%d, %s)".formatted(outcome, literal(why)));
     return outcome;
   }
@@ -131,19 +136,20 @@ final class Selection {
     sandbox.asSuperuser(Database.print(TOTALS));
   }
 
-  /** The notes for what the transaction has printed. */
-  List<String> notes(List<Database.Row> printed) {
+  /** Reports what the transaction has printed. Skipped rows are missing from the result. */
+  void report(List<Database.Row> printed, StepContext step) {
     var totals =
         printed.stream()
             .collect(Collectors.toMap(row -> row.number("outcome"), row -> row.number("amount")));
-    List<String> notes = new ArrayList<>();
     for (int place = 0; place < outcomes.size(); place++) {
       Outcome outcome = outcomes.get(place);
       long amount = totals.getOrDefault(place + 1L, 0L);
-      if (amount > 0 || outcome.evenIfNone()) {
-        notes.add(outcome.before() + amount + outcome.after());
+      String line = outcome.before() + amount + outcome.after();
+      if (amount > 0 && skips.contains(place + 1)) {
+        step.notDone(line);
+      } else if (amount > 0 || outcome.evenIfNone()) {
+        step.note(line);
       }
     }
-    return notes;
   }
 }

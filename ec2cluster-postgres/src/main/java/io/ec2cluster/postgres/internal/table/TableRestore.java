@@ -168,7 +168,7 @@ public final class TableRestore {
       }
       if (request.merge()) {
         step.progress("merging");
-        patiently(() -> Merge.run(target(), copies, time)).forEach(step::note);
+        patiently(() -> Merge.run(target(), copies, time)).report(step);
       }
     } catch (StatementException | RefusedException refused) {
       throw new RefusedException(

@@ -82,7 +82,7 @@ public final class SnapshotBackups implements Backups {
     try {
       repository.prune(step.time().now(), request);
     } catch (EnvironmentException failure) {
-      step.note("old snapshots are still there: " + failure.getMessage());
+      step.notDone("old snapshots are still there: " + failure.getMessage());
     }
   }
 

@@ -145,7 +145,7 @@ public final class PasswordRotation {
     own.replicas().forEach(replica -> hosts.add(replica.host()));
     hosts.removeIf(host -> holds(host, newest, question));
     if (!hosts.isEmpty()) {
-      step.notDone(
+      step.skipped(
           "the members' password has changed, and this node waits for %s %s"
               .formatted(String.join(", ", hosts), what));
     }

@@ -190,7 +190,7 @@ public final class SettingsInUse {
     try {
       write();
     } catch (EnvironmentException unwritable) {
-      step.notDone("the server starts with the files that it has: " + unwritable.getMessage());
+      step.skipped("the server starts with the files that it has: " + unwritable.getMessage());
     }
     try {
       start.run(step);

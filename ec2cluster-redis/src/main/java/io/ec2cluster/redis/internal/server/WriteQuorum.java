@@ -117,7 +117,7 @@ public final class WriteQuorum {
       server.deleteState(note);
     }
     if (lacking) {
-      step.notDone(
+      step.skipped(
           "this primary takes writes as soon as a replica is connected (min-replicas-to-write, because of redis.replicas-expected)");
     }
   }

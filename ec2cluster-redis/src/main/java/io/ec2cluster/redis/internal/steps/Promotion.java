@@ -143,7 +143,7 @@ public final class Promotion {
                 + String.join(", ", waiting));
       }
     } catch (ServerException | EnvironmentException refused) {
-      step.note("not every setting was taken up: " + refused.getMessage());
+      step.notDone("not every setting was taken up: " + refused.getMessage());
     }
   }
 }

@@ -78,7 +78,7 @@ public final class SettingsTrial {
     }
     inUse.confirm();
     if (!inUse.untried().isEmpty()) {
-      step.notDone(
+      step.skipped(
           "the server runs with the settings that last worked here, and the configuration has others: 'ec2cluster reload' tries them");
     }
   }
