@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.ec2cluster.AgentView;
 import io.ec2cluster.Outcome;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.testing.standin.AgentStandIns;
@@ -305,6 +306,60 @@ class DriverIT {
       assertThatThrownBy(() -> statement.execute("DO 'BEGIN RAISE connection_failure; END'"))
           .isInstanceOf(PSQLException.class);
     }
+  }
+
+  @Test
+  void aCommitWhoseWaitForAReplicaIsCancelledHasAnUnknownOutcome() throws Exception {
+    cluster.sql(server, "CREATE TABLE cancelled (n int)");
+    String insert = "INSERT INTO cancelled VALUES (1)";
+    Connection connection = connect("");
+    Statement statement = connection.createStatement();
+    PreparedStatement batch = connection.prepareStatement(insert);
+    letCommitsWaitFor("nobody");
+    try {
+      assertCancelled(() -> statement.execute(insert));
+      assertCancelled(() -> statement.execute("BEGIN; " + insert + "; COMMIT; SELECT 1 / 0"));
+      batch.addBatch();
+      batch.addBatch();
+      assertCancelled(batch::executeBatch);
+      connection.setAutoCommit(false);
+      statement.execute(insert);
+      assertCancelled(() -> {
+        connection.commit();
+        return "";
+      });
+      statement.execute(insert);
+      assertCancelled(() -> {
+        connection.setAutoCommit(true);
+        return "";
+      });
+    } finally {
+      letCommitsWaitFor("");
+    }
+
+    connection.setAutoCommit(false);
+    statement.execute(
+        insert + "; DO 'BEGIN RAISE WARNING ''canceling wait for synchronous replication''; END'");
+    connection.commit();
+    assertThat(ask(connection, "SELECT count(*) FROM cancelled")).isEqualTo("7");
+  }
+
+  /** The checkpointer puts the list in force. */
+  private void letCommitsWaitFor(String names) {
+    cluster.sql(server, "ALTER SYSTEM SET synchronous_standby_names = '" + names + "'");
+    cluster.sql(server, "SELECT pg_reload_conf()");
+    cluster.awaitSql(
+        server, "SELECT current_setting('synchronous_standby_names') = '" + names + "'", "t");
+    cluster.sql(server, "CHECKPOINT");
+  }
+
+  private void assertCancelled(Callable<Object> commit) throws Exception {
+    Future<?> waiting = DaemonThreads.submit("commit", commit);
+    cluster.awaitSql(
+        server,
+        "SELECT count(pg_cancel_backend(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep'",
+        "1");
+    assertFails(waiting, "08007", "wait for a replica has ended early");
   }
 
   @Test

@@ -13,8 +13,8 @@ import org.postgresql.PGStatement;
 import org.postgresql.core.BaseConnection;
 
 /**
- * Passes the calls of a connection on to pgjdbc, through {@link LostConnectionErrors}. Result sets
- * are pgjdbc's own, so that reading rows costs nothing more.
+ * Passes the calls of a connection on to pgjdbc, through {@link LostConnectionErrors} and {@link
+ * CancelledCommits}. Result sets are pgjdbc's own, so that reading rows costs nothing more.
  */
 final class ConnectionProxy {
   private final BaseConnection connection;
@@ -66,15 +66,29 @@ final class ConnectionProxy {
       Object result =
           switch (name) {
             case "createStatement", "prepareStatement", "prepareCall" -> outcomes.other(true, call);
-            case "commit" -> outcomes.commitIfOpen(call);
+            case "commit" -> commit(call);
             case "setAutoCommit" ->
-                Boolean.TRUE.equals(first)
-                    ? outcomes.commitIfOpen(call)
-                    : outcomes.other(true, call);
-            default ->
-                name.startsWith("exec") ? outcomes.execute(sql, call) : outcomes.other(false, call);
+                Boolean.TRUE.equals(first) ? commit(call) : outcomes.other(true, call);
+            default -> name.startsWith("exec") ? execute(sql, call) : outcomes.other(false, call);
           };
       return result == null ? null : own(result, method.getReturnType(), sql);
+    }
+
+    private @Nullable Object commit(LostConnectionErrors.Call<@Nullable Object> call)
+        throws SQLException {
+      return outcomes.<@Nullable Object>commitIfOpen(
+          () -> CancelledCommits.<@Nullable Object>commit(connection, call));
+    }
+
+    private @Nullable Object execute(
+        @Nullable String sql, LostConnectionErrors.Call<@Nullable Object> call)
+        throws SQLException {
+      return outcomes.<@Nullable Object>execute(
+          sql,
+          () ->
+              target instanceof Statement statement
+                  ? CancelledCommits.<@Nullable Object>execute(statement, call)
+                  : call.run());
     }
 
     private @Nullable Object forward(Method method, Object @Nullable [] arguments)

@@ -16,7 +16,7 @@ import org.postgresql.util.PSQLState;
  */
 final class LostConnectionErrors {
   /** transaction_resolution_unknown. Pools drop a connection after any state of class 08. */
-  private static final String OUTCOME_UNKNOWN = "08007";
+  static final String OUTCOME_UNKNOWN = "08007";
 
   /** connection_does_not_exist. */
   private static final String NOT_COMMITTED = "08003";

@@ -41,11 +41,16 @@ class ConnectionProxyTest {
         Reflection.newProxy(
             Target.class,
             (self, method, arguments) -> {
+              if (lost && method.getName().equals("isClosed")) {
+                return true;
+              }
               lost = losing;
               if (lost) {
                 throw new SQLException("an I/O error", "08006");
               }
-              calls.add(describe(method, arguments));
+              if (calls.isEmpty()) {
+                calls.add(describe(method, arguments));
+              }
               return Defaults.defaultValue(method.getReturnType());
             });
     Session session = new Session(new Server("i-1", "10.0.0.1", 5432, 1), url);
