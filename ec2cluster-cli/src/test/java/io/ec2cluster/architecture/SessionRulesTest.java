@@ -51,7 +51,8 @@ class SessionRulesTest {
             "ClusterUrl",
             "SqlConnectionCounter");
     assertThat(classesWith("FirstLoginTimeout\\.OF_THIS_PROCESS|ServerConnection\\.connect\\("))
-        .containsOnly("ServerConnection", "ReplicationConnection", "RemoteSite");
+        .containsOnly(
+            "ServerConnection", "ReplicationConnection", "ConfirmingStream", "RemoteSite");
     assertThat(classesWith("PGProperty\\.OPTIONS"))
         .containsOnly("ServerConnection", "RemoteSite", "SqlConnectionCounter");
   }

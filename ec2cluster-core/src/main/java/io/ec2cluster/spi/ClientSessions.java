@@ -5,7 +5,8 @@ import java.time.Duration;
 /**
  * The applications' connections to this node's server, while that is a replica. After a change of
  * primary, an outdated DNS answer leads writers there, and a pool keeps a connection until it
- * breaks. Replication and backups are never disconnected, and neither is any client of a primary.
+ * breaks. Replication and backups are never disconnected, and a primary's clients only by {@link
+ * #disconnectWaitingCommits}.
  *
  * <p>Each call is bounded, and throws an {@link io.ec2cluster.EnvironmentException} if the server
  * cannot be asked. One thread uses an instance.
@@ -33,4 +34,12 @@ public interface ClientSessions {
 
   /** Lets clients in again. Called under the node's lock, once DNS has settled. */
   default void open() {}
+
+  /**
+   * On a primary that has lost both its replicas and the table: disconnects the clients whose
+   * commits wait for a replica, without telling them of success. Returns how many; none by default.
+   */
+  default int disconnectWaitingCommits() throws InterruptedException {
+    return 0;
+  }
 }

@@ -156,19 +156,17 @@ class AgentDemotionTest {
   }
 
   @Test
-  void whileAnotherOperationWorksOnTheNodeItWaits() {
+  void aCommandThatHoldsTheNodesLockKeepsNoSecondPrimaryRunning() {
     nodes.watchFor30Seconds();
     nodes.promoteSecond();
-    try (NodeLock lock = nodes.lock("init")) {
+    NodeLock lock = nodes.lock("backup");
+
+    try (lock) {
       nodes.watchFor30Seconds();
-      assertThat(nodes.first.running).contains(Role.PRIMARY);
-      assertThat(lock).isNotNull();
+      nodes.watchFor30Seconds();
+
+      assertThat(nodes.first.running).isEmpty();
     }
-
-    nodes.watchFor30Seconds();
-    nodes.watchFor30Seconds();
-
-    assertThat(nodes.first.running).isEmpty();
   }
 
   @Test

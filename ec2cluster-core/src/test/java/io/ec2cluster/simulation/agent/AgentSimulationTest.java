@@ -6,7 +6,9 @@ import io.ec2cluster.testing.standin.Sample;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -138,7 +140,7 @@ class AgentSimulationTest {
     // With this order of events, the last two faults hit the first primary and not its successor.
     Scenario faults = Scenario.of(6174);
     heals(
-        new Scenario(6175, faults.setup(), faults.opening(), faults.faults(), faults.flakiness()));
+        new Scenario(6172, faults.setup(), faults.opening(), faults.faults(), faults.flakiness()));
   }
 
   @Test
@@ -247,15 +249,21 @@ class AgentSimulationTest {
         new Fault("has ended 'join the replica pool'", 0, Harm.KILL_SERVER, 2, Duration.ZERO);
     Setup three = new Setup(Setup.Storage.SNAPSHOT, 3, false);
 
-    // With this seed no pool check has noted the claimant, which would have to be waited for.
-    ScenarioRun.Result result =
-        ScenarioRun.play(
-            new Scenario(7, three, Opening.PRIMARY_IS_ISOLATED, List.of(first, second), 0));
+    Pattern offer =
+        Pattern.compile("(?s)claimed i-2.*published i-3.*is asked to take over.*published i-1");
 
-    result.requireSuccess();
-    assertThat(String.join("\n", result.trace()))
-        .containsSubsequence(
-            "claimed i-2", "published i-3", "is asked to take over", "published i-1");
+    // With some timings a pool check has noted the claimant, which then has to be waited for.
+    Stream<ScenarioRun.Result> runs =
+        LongStream.range(0, 30)
+            .mapToObj(seed ->
+                ScenarioRun.play(
+                    new Scenario(
+                        seed, three, Opening.PRIMARY_IS_ISOLATED, List.of(first, second), 0)));
+
+    assertThat(
+            runs.peek(ScenarioRun.Result::requireSuccess)
+                .anyMatch(run -> offer.matcher(String.join("\n", run.trace())).find()))
+        .isTrue();
   }
 
   @Test

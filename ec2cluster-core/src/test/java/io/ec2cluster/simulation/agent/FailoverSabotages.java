@@ -37,7 +37,8 @@ final class FailoverSabotages {
   private FailoverSabotages() {}
 
   static List<Sabotage> all() {
-    return Stream.of(ofRecord(), ofWriteLease(), ofTakeover(), ofOutage(), ofCommits())
+    return Stream.of(
+            ofRecord(), ofWriteLease(), ofTakeover(), ofOutage(), ofCommits(), ofDeferred())
         .flatMap(List::stream)
         .toList();
   }
@@ -66,7 +67,8 @@ final class FailoverSabotages {
                 TWO_WRITERS,
                 PAIR,
                 Opening.PRIMARY_LOSES_POWER,
-                Fault.of(Harm.FREEZE_AGENT, 2, 40).at("lease: i-2")),
+                Fault.of(Harm.FREEZE_AGENT, 2, 40).at("lease: i-2"),
+                Fault.of(Harm.CUT_FROM_TABLE, 2, 10).at("record: claimed i-2").afterMillis(60)),
         breaking("waivers do not keep the candidates from replacing a failed successor")
             .by("PrimaryProtocol.isUnpublished", call -> false)
             .by("PrimaryProtocol.releaseWaivers", call -> null)
@@ -293,6 +295,36 @@ final class FailoverSabotages {
                 Opening.NOTHING,
                 cut,
                 Fault.of(Harm.CUT_FROM_FIRST_HOST, 2, 40)));
+  }
+
+  private static List<Sabotage> ofDeferred() {
+    Fault agentEnds = Fault.of(Harm.INTERRUPT_PROCESS, 1);
+    Fault death = Fault.of(Harm.TERMINATE, 1);
+    return List.of(
+        breaking("an agent that ends says who has the commits")
+            .by("Heartbeat.deferring", call -> call.with(1, call.field("deferred")).proceed())
+            .shows(NO_PRIMARY, SYNCHRONOUS, Opening.NOTHING, agentEnds, death.at("candidates []")),
+        breaking("the next agent knows who has the commits")
+            .by("PrimaryProtocol.recall", call -> null)
+            .shows(NO_PRIMARY, SYNCHRONOUS, Opening.NOTHING, agentEnds, death.at("epoch 1, armed")),
+        breaking("a clean stop does not forget who has the commits")
+            .by("CommitQuorum.isDormant", call -> false)
+            .shows(
+                NO_PRIMARY,
+                SYNCHRONOUS,
+                Opening.NOTHING,
+                Fault.of(Harm.STOP_SERVER, 1),
+                death.after(20)),
+        breaking("commits wait for deferred replicas until a heartbeat has withdrawn them")
+            .by("PrimaryProtocol.defers", call -> false)
+            .shows(
+                LOSS,
+                SYNCHRONOUS,
+                Opening.NOTHING,
+                agentEnds,
+                Fault.of(Harm.CUT_FROM_TABLE, 1, 60).at("candidates []").afterMillis(500),
+                Fault.of(Harm.PARTITION, 1, 60).after(10),
+                death.after(30)));
   }
 
   private static List<Sabotage> ofCommits() {

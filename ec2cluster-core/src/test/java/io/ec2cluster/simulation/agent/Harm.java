@@ -43,12 +43,21 @@ enum Harm {
   /** A person runs {@code pool leave}. */
   LEAVE_POOL,
   /** A person runs {@code lease move --to zone}, and moves the role back after the length. */
-  MOVE_ROLE;
+  MOVE_ROLE,
+  /** A person stops the server in order. */
+  STOP_SERVER;
 
   /** Whether it ends by itself, after the fault's length. */
   boolean lasts() {
     return !EnumSet.of(
-            KILL_PROCESS, INTERRUPT_PROCESS, KILL_AGENT, KILL_SERVER, TERMINATE, WAKE, LEAVE_POOL)
+            KILL_PROCESS,
+            INTERRUPT_PROCESS,
+            KILL_AGENT,
+            KILL_SERVER,
+            TERMINATE,
+            WAKE,
+            LEAVE_POOL,
+            STOP_SERVER)
         .contains(this);
   }
 
@@ -67,6 +76,7 @@ enum Harm {
       case FREEZE_AGENT ->
           host.agent().filter(any -> !host.isFrozen()).ifPresent(agent -> agent.freeze(length));
       case KILL_SERVER -> host.killServer();
+      case STOP_SERVER -> host.stopServer();
       case LOSE_POWER -> {
         host.losePower();
         cluster.loop.after(length, host::boot);

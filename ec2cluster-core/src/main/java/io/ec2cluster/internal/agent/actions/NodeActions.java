@@ -3,6 +3,7 @@ package io.ec2cluster.internal.agent.actions;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings.RejoinPolicy;
+import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.failover.FailoverLoop;
@@ -26,6 +27,7 @@ import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.role.PoolCheckOptions;
+import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
@@ -83,7 +85,7 @@ public final class NodeActions {
       case TAKE_OFFER -> succession.run(reason);
       case WITHDRAW -> withdraw();
       case DISARM -> disarm(reason);
-      case SYNCHRONISE -> done(failover.orElseThrow()::synchronise);
+
       case RESUME -> unlessLocked(() -> recovery.resume(reason, failover.orElseThrow()));
       case REJOIN -> unlessLocked(() -> recovery.rejoin(reason));
       case COPY -> unlessLocked(() -> recovery.copy(reason));
@@ -135,7 +137,11 @@ public final class NodeActions {
 
   private Result demote(String reason, OptionalLong epoch) {
     log.warn(reason);
-    Report report = engine.runBecause(reason, Demotion.of(engine.engine(), epoch));
+    Change<NoSettings> demotion = Demotion.of(engine.engine(), epoch);
+    // A second primary must not go on for as long as a command works on its node.
+    Report report =
+        engine.runBecause(
+            reason, ActionResults.isUnlocked(engine) ? demotion : demotion.onOtherNodes());
     if (report.outcome() == Outcome.DONE) {
       samples.counters().demotions.incrementAndGet();
       boolean rejoins = engine.context().settings().rejoin() == RejoinPolicy.AUTOMATIC;

@@ -89,6 +89,7 @@ public final class FailoverLoop {
   private final RecentHeartbeats seen;
   private final PeerAgents others;
   private final SynchronousReplicas awaited;
+  private final StuckCommits stuck;
   private final TakeoverRecorder notes;
   private final FailoverNode node;
   private final RecordFeed readings;
@@ -144,7 +145,9 @@ public final class FailoverLoop {
     this.promotion =
         new TakeoverPromotion(
             engine, this::runPromotion, () -> hasSuccessor, clock, writeLease, log);
-    this.seen = new RecentHeartbeats(TableHeartbeatStore.of(context), samples, time);
+    this.seen =
+        new RecentHeartbeats(
+            TableHeartbeatStore.of(context), samples, time, this::onFailedHeartbeat);
     this.record =
         new RoleRecordClient(
             engine,
@@ -156,6 +159,7 @@ public final class FailoverLoop {
     this.primary =
         new PrimaryFailureDetector(engine, samples, promotion, record::isResumed, ttl, log);
     this.awaited = new SynchronousReplicas(engine, samples, members, promotion, log);
+    this.stuck = new StuckCommits(engine, this::lacksTable, log);
     this.notes = new TakeoverRecorder(context);
     this.plannedStop = new StopNote(context);
     this.takeBack = NodeFile.TAKE_BACK.of(context);
@@ -183,6 +187,15 @@ public final class FailoverLoop {
                 () -> Nonces.fresh(context.random())),
             new PrimaryState(writes, inherited.map(PrimaryStateFile.Content::state), this::save));
     this.readings = new RecordFeed(samples, record, node, time);
+  }
+
+  private void onFailedHeartbeat() {
+    stuck.onFailedHeartbeat();
+  }
+
+  /** Whether this node is a primary whose commits wait for replicas, and the table is silent. */
+  private boolean lacksTable() {
+    return awaited.replicas() > 0 && samples.term().isPresent() && seen.problem().isPresent();
   }
 
   /** Saves a published primary's state for the next agent. A promotion needs the table anyway. */
@@ -236,6 +249,7 @@ public final class FailoverLoop {
     }
     samples.reading().ifPresent(readings::applyReading);
     awaited.checkPromotion();
+    awaited.startChange();
     Duration pause = node.round();
     seen.problem()
         .ifPresentOrElse(
@@ -444,9 +458,7 @@ public final class FailoverLoop {
     if (promotion.isDue()) {
       requests.add(Request.PROMOTION);
     }
-    if (awaited.isDue()) {
-      requests.add(Request.SYNCHRONISATION);
-    }
+
     notes.observe(claim -> primary.isPublished(claim) && awaited.doCommitsPass());
     if (notes.isDue()) {
       requests.add(Request.HISTORY);
@@ -533,11 +545,6 @@ public final class FailoverLoop {
     handover.ifPresentOrElse(listener -> listener.accept(Promotion.Event.PUBLISHED), others::wake);
   }
 
-  /** Lets commits wait for the replicas that were asked for last. */
-  public void synchronise() {
-    awaited.change();
-  }
-
   /** Adds this node's last takeover to the list that {@code failover show} reads. */
   public void recordTakeover() {
     notes.write();
@@ -622,6 +629,7 @@ public final class FailoverLoop {
   /** Commits may be waiting for the next heartbeat, which lets them go on alone. */
   private void onPromotionDone() {
     awaited.markPromoted();
+    awaited.startChange();
     if (awaited.fallsBack()) {
       samples.leaseWanted().raise();
     }
@@ -630,6 +638,8 @@ public final class FailoverLoop {
 
   /** Called when the agent exits. The server goes on, unless the machine is being shut down. */
   public void end() {
+    awaited.end();
+    stuck.end();
     if (samples.term().isPresent() && MachineShutdown.isUnderWay(engine.context())) {
       handOn();
     } else if (needsCandidates()) {

@@ -39,20 +39,28 @@ final class PrimaryStateFile {
    *
    * @param nonces of the last heartbeats
    * @param members where the candidates are
+   * @param told empty in the file of an earlier version
    */
   record Content(
       RoleRecord record,
       StoredRecord lease,
       Set<PrimaryState.Electorate> electorates,
       List<String> nonces,
-      List<Member> members) {
+      List<Member> members,
+      Optional<PrimaryState.Told> told) {
     static Content of(PrimaryState.Saved state, List<String> nonces, List<Member> members) {
       return new Content(
-          state.record(), state.heartbeat().stored(KEY), state.electorates(), nonces, members);
+          state.record(),
+          state.heartbeat().stored(KEY),
+          state.electorates(),
+          nonces,
+          members,
+          Optional.of(state.told()));
     }
 
     PrimaryState.Saved state() {
-      return new PrimaryState.Saved(record, Heartbeat.of(lease), electorates);
+      return new PrimaryState.Saved(
+          record, Heartbeat.of(lease), electorates, told.orElse(PrimaryState.Told.NOTHING));
     }
   }
 

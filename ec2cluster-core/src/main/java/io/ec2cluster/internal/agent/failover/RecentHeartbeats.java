@@ -33,6 +33,7 @@ final class RecentHeartbeats implements HeartbeatStore {
   private final TableHeartbeatStore store;
   private final Samples samples;
   private final Time time;
+  private final Runnable onFailure;
   private final EvictingQueue<Heartbeat> last = EvictingQueue.create(REMEMBERED);
   private Optional<Long> answered = Optional.empty();
   private Optional<SeenHeartbeat> ofAnother = Optional.empty();
@@ -53,7 +54,8 @@ final class RecentHeartbeats implements HeartbeatStore {
    */
   record SeenHeartbeat(Heartbeat heartbeat, Optional<Long> served) {}
 
-  RecentHeartbeats(TableHeartbeatStore store, Samples samples, Time time) {
+  RecentHeartbeats(TableHeartbeatStore store, Samples samples, Time time, Runnable onFailure) {
+    this.onFailure = onFailure;
     this.store = store;
     this.samples = samples;
     this.time = time;
@@ -99,9 +101,11 @@ final class RecentHeartbeats implements HeartbeatStore {
     try {
       Optional<Heartbeat> answer = calls.within(TIMEOUT, call);
       problem = store.problem();
+      problem.ifPresent(any -> onFailure.run());
       return answer;
     } catch (EnvironmentException late) {
       problem = Optional.of(String.valueOf(late.getMessage()));
+      onFailure.run();
       return Optional.empty();
     }
   }

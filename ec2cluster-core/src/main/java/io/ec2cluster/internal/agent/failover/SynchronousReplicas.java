@@ -1,10 +1,10 @@
 package io.ec2cluster.internal.agent.failover;
 
 import com.google.common.collect.Sets;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.Time;
-import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.MemberSampler;
@@ -12,12 +12,12 @@ import io.ec2cluster.internal.agent.monitor.PrimaryTerm;
 import io.ec2cluster.internal.agent.monitor.ReplicaSample;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.commands.role.RoleOperations;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.primary.failover.Deadline;
 import io.ec2cluster.internal.primary.failover.SynchronousCommits;
 import io.ec2cluster.internal.primary.steps.MemberProbe;
 import io.ec2cluster.internal.primary.steps.SynchronousCommitPolicy;
-import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.Position;
@@ -29,8 +29,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The replicas that this primary's commits wait for. {@link FailoverLoop} asks for a change, and an
- * action makes it in {@link #change}.
+ * The replicas that this primary's commits wait for. {@link FailoverLoop} asks for a change, and a
+ * thread of its own makes it. That thread waits neither for the agent's actions nor for the node's
+ * lock, because commits may be waiting for a replica that is dead.
  */
 final class SynchronousReplicas implements SynchronousCommits {
   private static final String TOPIC = "synchronous replicas";
@@ -44,6 +45,7 @@ final class SynchronousReplicas implements SynchronousCommits {
   /** How long other commits wait for replicas to connect, before they go on alone. */
   static final Duration FOLLOW_TIMEOUT = Duration.ofSeconds(3);
 
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private final ManagedEngine engine;
@@ -64,6 +66,9 @@ final class SynchronousReplicas implements SynchronousCommits {
 
   /** The last term in which commits were set to wait only for replicas that are there. */
   private volatile Optional<PrimaryTerm> changedIn = Optional.empty();
+
+  /** The thread that makes a change now. */
+  private Optional<Thread> changing = Optional.empty();
 
   /** The term in which commits wait for nobody now. */
   private Optional<PrimaryTerm> aloneIn = Optional.empty();
@@ -171,24 +176,44 @@ final class SynchronousReplicas implements SynchronousCommits {
   @Override
   public CompletableFuture<Boolean> await(Set<String> instanceIds) {
     PendingChange next = new PendingChange(instanceIds, samples.term(), new CompletableFuture<>());
-    if (promotion.isAlone()) {
-      changeBesidePromotion(next);
-    } else {
-      pending = Optional.of(next);
-      samples.changed().raise();
-    }
+    pending = Optional.of(next);
+    startChange();
     return next.done();
   }
 
+  @Override
+  public boolean isStopped() {
+    return samples.term().filter(PrimaryTerm::isStopped).isPresent();
+  }
+
   /**
-   * Makes the change on a new thread and without the node's lock, because the promotion holds both
-   * the actions' thread and that lock.
+   * Begins the change that was asked for last, unless it has to wait. A promotion sets the replicas
+   * itself, until it goes on alone.
    */
-  private void changeBesidePromotion(PendingChange next) {
-    Thread beside = new Thread(() -> change(next, operation(next).onOtherNodes()), TOPIC);
-    beside.setUncaughtExceptionHandler((thread, failure) -> warn(failure.toString()));
-    beside.setDaemon(true);
-    beside.start();
+  synchronized void startChange() {
+    if (changing.isPresent()
+        || samples.lastState().isDown()
+        || (promotion.isPending() && !promotion.isAlone())) {
+      return;
+    }
+    changing =
+        pending
+            .filter(last -> !last.done().isDone())
+            .map(last -> DaemonThreads.create("commits", () -> change(last)));
+    changing.ifPresent(thread -> {
+      thread.setUncaughtExceptionHandler((any, failure) -> warn(failure.toString()));
+      thread.start();
+    });
+  }
+
+  /** Called when the agent exits. Ends the change that is under way. */
+  void end() {
+    Optional<Thread> thread;
+    synchronized (this) {
+      thread = changing;
+    }
+    thread.ifPresent(Thread::interrupt);
+    thread.ifPresent(ending -> Uninterruptibles.joinUninterruptibly(ending, END_TIMEOUT));
   }
 
   /** Whether the commits of this new primary are known to need no replica that is missing. */
@@ -198,32 +223,23 @@ final class SynchronousReplicas implements SynchronousCommits {
         || term.flatMap(PrimaryTerm::caughtUp).orElse(Set.of()).size() >= replicas;
   }
 
-  boolean isDue() {
-    Optional<PendingChange> last = pending;
-    return last.isPresent() && !last.get().done().isDone();
-  }
-
-  /** Makes the change that was asked for last, if there is one. */
-  void change() {
-    pending.filter(last -> !last.done().isDone()).ifPresent(last -> change(last, operation(last)));
-  }
-
-  private void change(PendingChange next, Change<NoSettings> operation) {
+  private void change(PendingChange next) {
     boolean done = false;
     try {
       done =
           next.term().equals(samples.term())
-              && isInForce(next.instanceIds(), engine.run(operation))
+              && isInForce(
+                  next.instanceIds(),
+                  engine.run(RoleOperations.synchronise(engine.engine(), next.instanceIds())))
               && Interruptible.ask(() -> haveAll(next.instanceIds()));
       changedIn =
           done && (fallsBack || next.instanceIds().size() >= replicas) ? next.term() : changedIn;
     } finally {
-      var _ = next.done().complete(done);
+      synchronized (this) {
+        changing = Optional.empty();
+        var _ = next.done().complete(done);
+      }
     }
-  }
-
-  private Change<NoSettings> operation(PendingChange next) {
-    return RoleOperations.synchronise(engine.engine(), next.instanceIds());
   }
 
   private boolean isInForce(Set<String> instanceIds, Report report) {

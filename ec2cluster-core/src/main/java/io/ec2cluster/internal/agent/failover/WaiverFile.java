@@ -9,7 +9,6 @@ import io.ec2cluster.internal.primary.failover.Waiver;
 import io.ec2cluster.internal.primary.failover.Waivers;
 import io.ec2cluster.spi.OperationContext;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,11 +22,13 @@ final class WaiverFile implements Waivers {
 
   private static final String SUBJECT = "promise not to take over";
 
+  private final OperationContext context;
   private final StateFile file;
   private final AgentLog log;
 
   WaiverFile(OperationContext context, AgentLog log) {
     this.file = NodeFile.WAIVERS.of(context);
+    this.context = context;
     this.log = log;
   }
 
@@ -56,10 +57,7 @@ final class WaiverFile implements Waivers {
   @Override
   public boolean cover(Heartbeat heartbeat) {
     try {
-      return lines()
-          .map(Waiver::parse)
-          .flatMap(Optional::stream)
-          .anyMatch(waiver -> waiver.covers(heartbeat));
+      return Waiver.isGivenFor(heartbeat, context);
     } catch (EnvironmentException unread) {
       log.warn(
           SUBJECT,

@@ -27,6 +27,7 @@ public final class PrimaryTerm {
   private final SilentReplicas silent = new SilentReplicas();
   private volatile boolean damaged;
   private volatile boolean leaving;
+  private volatile boolean stopped;
   private boolean alone;
   private Optional<List<String>> noted = Optional.empty();
 
@@ -156,6 +157,7 @@ public final class PrimaryTerm {
   void updateReplicas(ReplicaSample now, boolean listsSilent) {
     if (!now.caughtUp().isEmpty() || ((alone || listsSilent) && !leaving)) {
       replicas = Optional.of(now);
+      stopped = false;
     }
     alone = now.caughtUp().isEmpty();
   }
@@ -175,7 +177,14 @@ public final class PrimaryTerm {
 
   /** Somebody has stopped the server, and nobody shall take over because of that. */
   void markStopped() {
+    stopped = true;
+    alone = false;
     unreported = false;
     replicas = Optional.of(ReplicaSample.NONE);
+  }
+
+  /** Whether the server was stopped in order, and has not listed its replicas since. */
+  public boolean isStopped() {
+    return stopped;
   }
 }

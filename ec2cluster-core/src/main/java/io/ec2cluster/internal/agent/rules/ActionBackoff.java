@@ -20,7 +20,7 @@ final class ActionBackoff {
   /** The pause after so many attempts, which doubles with each from the first to the longest. */
   static Duration after(NodeAction action, int attempts) {
     return switch (action) {
-      case WAIT, CANCEL, SYNCHRONISE -> Duration.ZERO;
+      case WAIT, CANCEL -> Duration.ZERO;
       case PROMOTE -> Backoff.delay(ofMillis(100), ofSeconds(2), attempts);
       case HAND_OVER, RESTART, RUN_TASK -> Backoff.delay(ofMillis(100), ofSeconds(30), attempts);
       case FOLLOW_SUCCESSOR -> Backoff.delay(ofSeconds(1), ofSeconds(5), attempts);

@@ -17,8 +17,7 @@ public enum NodeAction {
   WITHDRAW,
   /** Removes the token from the role record, because failover is no longer automatic. */
   DISARM,
-  /** Changes the replicas that commits wait for. */
-  SYNCHRONISE,
+
   /** Goes on with a promotion that a reboot or a crash has cut off. */
   RESUME,
   /** Brings a former primary back as a replica, with its own data. */
@@ -74,7 +73,7 @@ public enum NodeAction {
 
   /** Whether samples of the server that began before the action's end are out of date. */
   public boolean outdatesSamples() {
-    return this != SYNCHRONISE && this != RECORD_TAKEOVER && this != BRING_BACK && this != RUN_TASK;
+    return this != RECORD_TAKEOVER && this != BRING_BACK && this != RUN_TASK;
   }
 
   /**

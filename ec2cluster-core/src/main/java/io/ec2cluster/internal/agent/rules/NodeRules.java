@@ -65,7 +65,6 @@ public final class NodeRules {
           new Rule(NodeAction.TAKE_OFFER, NodeRules::invited),
           new Rule(NodeAction.WITHDRAW, NodeRules::invitationStands),
           new Rule(NodeAction.DISARM, NodeRules::armedByMistake),
-          new Rule(NodeAction.SYNCHRONISE, NodeRules::awaitsOthers),
           new Rule(NodeAction.RESUME, NodeRules::promotionCutOff),
           asked(NodeAction.BRING_BACK, Request.RETURN, "the server was stopped for planned work"),
           new Rule(NodeAction.COPY, NodeRules::cannotRejoin),
@@ -146,7 +145,7 @@ public final class NodeRules {
           running.action() != NodeAction.DEMOTE && running.action() != NodeAction.HAND_OVER;
       case PROMOTE -> running.action().isMaintenance() || running.action() == NodeAction.HAND_OVER;
       case TAKE_OFFER -> running.action().isMaintenance();
-      case WITHDRAW, DISARM, SYNCHRONISE, RESUME, REJOIN, COPY, OFFER, START ->
+      case WITHDRAW, DISARM, RESUME, REJOIN, COPY, OFFER, START ->
           running.action() == NodeAction.RUN_TASK && now.hasPassed(GRACE, running.begun());
       default -> false;
     };
@@ -228,12 +227,6 @@ public final class NodeRules {
     return when(
         !now.policy().automatic() && own.isPresent() && RolePhase.isArmed(own.get()),
         "failover is no longer automatic, so nobody may take over from this node");
-  }
-
-  private static Optional<String> awaitsOthers(RuleContext now) {
-    return when(
-        now.isAskedFor(Request.SYNCHRONISATION) && !now.state().isDown(),
-        "commits have to wait for other replicas");
   }
 
   /**

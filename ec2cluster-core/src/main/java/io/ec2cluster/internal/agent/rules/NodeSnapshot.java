@@ -104,8 +104,6 @@ public record NodeSnapshot(
   public enum Request {
     /** This node has taken the role, and its server does not have it yet. */
     PROMOTION,
-    /** Commits are to wait for other replicas. */
-    SYNCHRONISATION,
 
     /** A takeover is not in the list of takeovers yet. */
     HISTORY,

@@ -49,12 +49,14 @@ import io.ec2cluster.role.PoolLeaveOptions;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.role.RejoinOptions;
 import io.ec2cluster.role.RestartOptions;
+import io.ec2cluster.role.Role;
 import io.ec2cluster.role.StatusOptions;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Operation;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
+import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.Query;
 import io.ec2cluster.spi.Rejoining;
 import io.ec2cluster.spi.RoleEngine;
@@ -295,14 +297,26 @@ public final class RoleOperations {
         });
   }
 
-  /** Lets the commits of this primary wait for some of these replicas. */
+  /**
+   * Lets the commits of this primary wait for some of these replicas. It takes no lock, so it
+   * leaves a server alone that does not run as the primary: a command may be replacing its files.
+   */
   public static Change<NoSettings> synchronise(RoleEngine engine, Set<String> instanceIds) {
-    return byHand(
-        "synchronise",
-        "Let commits wait for the replicas that could take over",
-        NoSettings.class,
-        (context, options) ->
-            Plan.builder().steps(engine.node(context).synchronise(() -> instanceIds)).build());
+    return new Change<>(
+            "synchronise",
+            "Let commits wait for the replicas that could take over",
+            NoSettings.class,
+            (context, options) -> {
+              EngineNode node = engine.node(context);
+              Probe probe = node.probe();
+              if (probe.running() != Probe.Running.YES
+                  || probe.role().equals(Optional.of(Role.REPLICA))) {
+                throw new RefusedException(
+                    "the server does not run as the primary: " + probe.description());
+              }
+              return Plan.builder().steps(node.synchronise(() -> instanceIds)).build();
+            })
+        .onOtherNodes();
   }
 
   /** Stops the engine in order, because the machine is shut down. */

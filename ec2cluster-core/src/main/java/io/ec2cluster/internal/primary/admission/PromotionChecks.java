@@ -3,15 +3,18 @@ package io.ec2cluster.internal.primary.admission;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.os.disk.Disks;
 import io.ec2cluster.internal.os.disk.Inodes;
+import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.candidates.CandidateRow;
 import io.ec2cluster.internal.primary.candidates.CandidateTable;
 import io.ec2cluster.internal.primary.failover.Heartbeat;
 import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
+import io.ec2cluster.internal.primary.failover.Waiver;
 import io.ec2cluster.internal.primary.steps.SynchronousCommitPolicy;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.InstanceState;
+import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Probe;
 import io.ec2cluster.spi.StepContext;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The objections to a promotion that need no heartbeat. Each is empty if it does not hold. */
@@ -115,7 +119,9 @@ public final class PromotionChecks {
                 .formatted(replicas, String.join(", ", unknown), table.text()));
   }
 
-  /** Commits that are not strict go on without a replica that the heartbeats no longer name. */
+  /**
+   * Commits that are not strict go on alone, but only after a heartbeat or a waiver has said so.
+   */
   static Optional<String> confirmedWithoutIt(AdmissionFacts facts) {
     SynchronousCommitPolicy commits = new SynchronousCommitPolicy(facts.context(), facts.node());
     if (!commits.fallsBack() || commits.isKeptByOperations()) {
@@ -123,16 +129,44 @@ public final class PromotionChecks {
     }
     TableHeartbeatStore heartbeats = TableHeartbeatStore.of(facts.context(), TABLE_TIMEOUT);
     Optional<Heartbeat> last = heartbeats.read();
-    if (last.filter(heartbeat -> heartbeat.names(facts.self())).isPresent()) {
-      return Optional.empty();
-    }
-    String why =
-        heartbeats.holdsRole()
-            ? "does not name " + facts.self()
-            : "cannot tell, because the role record is in Route 53";
-    return Optional.of(
+    Optional<String> doubt =
+        last.isEmpty()
+            ? Optional.of("cannot be read")
+            : doubtAbout(last.get(), heartbeats.holdsRole(), facts);
+    return doubt.map(
         "the old primary may have confirmed commits that this replica lacks: its last heartbeat %s. Bring it back, or give --accept-data-loss and lose them"
-            .formatted(last.isPresent() ? why : "cannot be read"));
+            ::formatted);
+  }
+
+  private static Optional<String> doubtAbout(
+      Heartbeat last, boolean holdsRole, AdmissionFacts facts) {
+    if (!last.names(facts.self()) && !last.hasLastCommitAmong(notAhead(facts))) {
+      return Optional.of(
+          holdsRole
+              ? "does not name " + facts.self()
+              : "cannot tell, because the role record is in Route 53");
+    }
+    if (facts.record().filter(record -> isOfEarlierPrimary(last, record)).isPresent()) {
+      return Optional.of("is missing, because its agent has written none");
+    }
+    return Waiver.isGivenFor(last, facts.context())
+        ? Optional.of("is out of date, because it went on without the DynamoDB table")
+        : Optional.empty();
+  }
+
+  /** The members that have answered, and have nothing that this node lacks. */
+  private static Set<String> notAhead(AdmissionFacts facts) {
+    CandidateTable table = facts.members();
+    return facts.pool().others().stream()
+        .map(Member::instanceId)
+        .filter(id -> table.position(id).filter(facts::reaches).isPresent())
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean isOfEarlierPrimary(Heartbeat last, RoleRecord record) {
+    return RolePhase.isPublished(record)
+        && !RolePhase.isArmed(record)
+        && last.holder().filter(holder -> !record.isOwnedBy(holder)).isPresent();
   }
 
   static Optional<String> belowChosenPosition(AdmissionFacts facts) {

@@ -29,6 +29,9 @@ final class CommitQuorum {
   /** The replicas that commits were last told to wait for; empty if that change has failed. */
   private Optional<Set<String>> awaited = Optional.empty();
 
+  /** Whether {@link #held} is the last agent's word, and this agent has changed nothing yet. */
+  private boolean recalled;
+
   CommitQuorum(SynchronousCommits commits) {
     this.commits = commits;
   }
@@ -43,6 +46,11 @@ final class CommitQuorum {
 
     static CandidateSet by(Heartbeat heartbeat) {
       return new CandidateSet(heartbeat.candidates(), heartbeat.quorum());
+    }
+
+    /** This set if commits wait for it, and otherwise nobody. */
+    CandidateSet ifSynchronous() {
+      return quorum > 0 ? this : NOBODY;
     }
   }
 
@@ -68,15 +76,28 @@ final class CommitQuorum {
     if (commits.replicas() == 0) {
       return new CandidateSet(fit, 0);
     }
-    change.filter(begun -> begun.done().isDone()).ifPresent(this::end);
-    if (change.isPresent()) {
-      return during(change.get().next()).named();
-    }
-    if (toAwait(fit).isEmpty()) {
-      return held.orElse(NONE).named();
+    CandidateSet now = known();
+    if (change.isPresent() || toAwait(fit).isEmpty()) {
+      return now;
     }
     Copies next = wanted(fit);
     return held.equals(Optional.of(next)) ? next.named() : during(next).named();
+  }
+
+  /** Who has the confirmed commits, as long as no further change begins. */
+  CandidateSet known() {
+    change.filter(begun -> begun.done().isDone()).ifPresent(this::end);
+    return change.map(begun -> during(begun.next())).or(() -> held).orElse(NONE).named();
+  }
+
+  /**
+   * Whether no replica is fit only because none can be seen: the server is stopped, or a new agent
+   * has yet to ask. Commits go on waiting for the {@link #known} replicas then.
+   */
+  boolean isDormant(Set<String> fit) {
+    return fit.isEmpty()
+        && commits.replicas() > 0
+        && (commits.isStopped() || (recalled && toAwait(fit).isEmpty()));
   }
 
   /**
@@ -135,6 +156,7 @@ final class CommitQuorum {
     Optional<Set<String>> replicas = toAwait(fit);
     boolean differs = !held.equals(Optional.of(next)) || !awaited.equals(replicas);
     if (commits.replicas() > 0 && change.isEmpty() && replicas.isPresent() && differs && safe) {
+      recalled = false;
       awaited = replicas;
       change = Optional.of(new Change(next, commits.await(replicas.get())));
     }
@@ -144,16 +166,27 @@ final class CommitQuorum {
   void reset() {
     held = Optional.empty();
     change = Optional.empty();
+    recalled = false;
   }
 
   /** Called after a takeover: assumes that the commits are on the heartbeat's candidates. */
   void inherit(Heartbeat heartbeat) {
-    held =
-        Optional.of(heartbeat)
-            .filter(taken -> taken.quorum() > 0)
-            .map(taken ->
-                new Copies(taken.candidates(), taken.candidates().size() - taken.quorum() + 1));
+    reset();
+    held = copiesOn(CandidateSet.by(heartbeat));
     awaited = held.map(Copies::members);
-    change = Optional.empty();
+  }
+
+  /** Called when an agent starts: the commits are where the last agent has last said. */
+  void recall(CandidateSet last) {
+    reset();
+    held = copiesOn(last).filter(any -> commits.replicas() > 0);
+    awaited = Optional.empty();
+    recalled = held.isPresent();
+  }
+
+  private static Optional<Copies> copiesOn(CandidateSet named) {
+    return Optional.of(named)
+        .filter(set -> set.quorum() > 0)
+        .map(set -> new Copies(set.candidates(), set.candidates().size() - set.quorum() + 1));
   }
 }

@@ -52,7 +52,9 @@ import java.util.stream.Stream;
  *     positions it only marks the handover of a pair
  * @param seconded whether a candidate needs the agreement of another one's agent to take the
  *     heartbeat lease
- * @param deferred whom the holder would name if failover were not paused
+ * @param deferred the replicas that have the holder's writes while none may take over on its
+ *     silence: during a pause, and with synchronous commits also while the holder's server is
+ *     stopped or an agent is missing
  * @param servedAgo how long before this write its writer last saw its own server answer as the
  *     primary; for people, and not passed on to the next write
  */
@@ -199,10 +201,43 @@ public record Heartbeat(
         .with(new CandidateSet(newCandidates, newQuorum), newAddresses, minimumPosition, false);
   }
 
-  /** The next heartbeat during a pause. It names nobody, so the holder's write lease has no end. */
+  /** The next heartbeat, which names nobody, so the holder's write lease has no end. */
   Heartbeat deferring(CandidateSet fit, Map<String, String> newAddresses, String newNonce) {
     return nextWrite(holder, givenBackFor, paused, fit, newNonce)
         .with(CandidateSet.NOBODY, newAddresses, minimumPosition, false);
+  }
+
+  /** The same write, which also says who has the holder's writes. */
+  Heartbeat withDeferred(CandidateSet newDeferred, Map<String, String> newAddresses) {
+    return new Heartbeat(
+        version,
+        nonce,
+        holder,
+        token,
+        ttl,
+        since,
+        candidates,
+        quorum,
+        newAddresses,
+        paused,
+        minimumPosition,
+        givenBackFor,
+        handedOver,
+        seconded,
+        newDeferred,
+        servedAgo);
+  }
+
+  /** The replicas that commits wait for, whether or not they may take over now. */
+  CandidateSet synchronous() {
+    return (candidates.isEmpty() ? deferred : CandidateSet.by(this)).ifSynchronous();
+  }
+
+  /** Whether one of these replicas is certain to have the holder's last confirmed commit. */
+  public boolean hasLastCommitAmong(Set<String> instanceIds) {
+    CandidateSet awaited = synchronous();
+    return awaited.quorum() > 0
+        && Sets.intersection(awaited.candidates(), instanceIds).size() >= awaited.quorum();
   }
 
   /**
@@ -215,7 +250,7 @@ public record Heartbeat(
         && (life == OwnerLife.DEAD || (life == OwnerLife.STOPPED && deferred.quorum() > 0));
   }
 
-  /** The heartbeat lease as its holder would have given it back, had failover not been paused. */
+  /** The heartbeat lease as its holder would have given it back, had it named the deferred. */
   Heartbeat abandoned(String newNonce) {
     return renewed(deferred.candidates(), deferred.quorum(), addresses, newNonce)
         .givenBack(TakeoverCause.SILENT, newNonce);
@@ -367,7 +402,7 @@ public record Heartbeat(
     return version < other.version && token <= other.token && !since.isAfter(other.since);
   }
 
-  /** Whether a replica is a candidate, or would be one if failover were not paused. */
+  /** Whether a replica is a candidate, or a deferred one. */
   public boolean names(String instanceId) {
     return candidates.contains(instanceId) || deferred.candidates().contains(instanceId);
   }

@@ -1,7 +1,9 @@
 package io.ec2cluster.internal.primary.failover;
 
+import io.ec2cluster.internal.primary.failover.CommitQuorum.CandidateSet;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -34,8 +36,14 @@ final class HeartbeatLease {
    * @return the new grant; empty unless the store has confirmed it
    */
   Optional<Heartbeat> take() {
+    return take(CandidateSet.NOBODY, Map.of());
+  }
+
+  /** Like {@link #take()}, for a holder that knows which replicas have its commits. */
+  Optional<Heartbeat> take(CandidateSet deferred, Map<String, String> addresses) {
     Optional<Heartbeat> old = store.read();
-    return old.map(found -> found.granted(self, ttl, wall.get(), nonces.get()))
+    return old.map(found ->
+            found.granted(self, ttl, wall.get(), nonces.get()).withDeferred(deferred, addresses))
         .filter(mine -> store.write(old.orElseThrow(), mine));
   }
 }

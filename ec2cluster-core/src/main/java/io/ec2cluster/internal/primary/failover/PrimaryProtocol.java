@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -65,7 +66,18 @@ final class PrimaryProtocol {
   /** Lets a new agent go on as the primary without the table. */
   void resume() {
     state.resume();
+    recall(state.record());
     askWaivers();
+  }
+
+  /** Lets a new agent know who has the commits, with the first role record that it has seen. */
+  void recall(RoleRecord found) {
+    state
+        .lastTold(found)
+        .ifPresent(told -> {
+          epoch = found.epoch();
+          quorum.recall(new CandidateSet(told.replicas(), told.quorum()));
+        });
   }
 
   private void onConfirmed() {
@@ -93,7 +105,8 @@ final class PrimaryProtocol {
     if (context.heartbeats().holdsRole()) {
       state.dropUnarmedGrant();
     }
-    if (state.isDisarmed()) {
+    if (state.isDisarmed() && !context.heartbeats().holdsRole()) {
+      // With the role in the table, the stored heartbeat may say who has the commits.
       quorum.adapt(context.peers().fit(), CandidateSet.NOBODY);
     }
     if (state.heartbeat().isPresent() || arm()) {
@@ -131,11 +144,12 @@ final class PrimaryProtocol {
    * @return whether it is certain that nobody can take over
    */
   boolean onAgentExit() {
-    // Deferred candidates are withdrawn too: they may fall behind while no agent watches them.
+
     if (state.heartbeat().isEmpty() || (state.named().isEmpty() && !defers())) {
       return true;
     }
-    Optional<Heartbeat> now = beat(CandidateSet.NOBODY);
+    // Replicas that commits wait for cannot fall behind while no agent watches them. Others can.
+    Optional<Heartbeat> now = beatDeferring();
     return state.named().isEmpty() || (now.isEmpty() ? askWaivers() : disarm());
   }
 
@@ -148,8 +162,15 @@ final class PrimaryProtocol {
 
   private Optional<Heartbeat> beat() {
     Set<String> fit = context.peers().fit();
-    CandidateSet next = attending(quorum.next(fit));
-    Optional<Heartbeat> now = beat(waiving || !isArmed() ? CandidateSet.NOBODY : next);
+    if (quorum.isDormant(fit)) {
+      return beatDeferring();
+    }
+    CandidateSet all = quorum.next(fit);
+    CandidateSet named = attending(all);
+    Optional<Heartbeat> now =
+        mayName()
+            ? beat(named, isOnlySelf(all) ? CandidateSet.NOBODY : all.ifSynchronous())
+            : beat(CandidateSet.NOBODY, CandidateSet.NOBODY);
     if (now.isPresent() && state.isNamed(now.get())) {
       Heartbeat sent = now.get();
       quorum.adapt(fit, sent.candidates().isEmpty() ? sent.deferred() : CandidateSet.by(sent));
@@ -157,6 +178,19 @@ final class PrimaryProtocol {
       quorum.adapt(fit, CandidateSet.NOBODY);
     }
     return now;
+  }
+
+  /** Sends a heartbeat that lets nobody take over, and still says who has the commits. */
+  private Optional<Heartbeat> beatDeferring() {
+    return beat(CandidateSet.NOBODY, mayName() ? quorum.known() : CandidateSet.NOBODY);
+  }
+
+  private boolean mayName() {
+    return !waiving && isArmed();
+  }
+
+  private boolean isOnlySelf(CandidateSet set) {
+    return set.candidates().equals(Set.of(context.self()));
   }
 
   private boolean isArmed() {
@@ -169,7 +203,7 @@ final class PrimaryProtocol {
 
   /** Whether the store may hold deferred candidates. They are asked for no waiver. */
   private boolean defers() {
-    return isPaused() || !heartbeat().deferred().candidates().isEmpty();
+    return isPaused() || state.mayDefer() || !heartbeat().deferred().candidates().isEmpty();
   }
 
   /**
@@ -179,15 +213,19 @@ final class PrimaryProtocol {
    * if only it is left.
    */
   private CandidateSet attending(CandidateSet fit) {
-    if (fit.candidates().equals(Set.of(context.self()))) {
+    if (isOnlySelf(fit)) {
       return CandidateSet.NOBODY;
     }
     Set<String> there = context.peers().attending(fit.candidates());
     return fit.quorum() > 0 && !there.isEmpty() ? fit : new CandidateSet(there, 0);
   }
 
-  /** Sends one heartbeat. The candidates that it names may take over even if no answer arrives. */
-  private Optional<Heartbeat> beat(CandidateSet named) {
+  /**
+   * Sends one heartbeat. The candidates that it names may take over even if no answer arrives.
+   *
+   * @param synchronous the replicas that commits wait for, which are deferred if nobody is named
+   */
+  private Optional<Heartbeat> beat(CandidateSet named, CandidateSet synchronous) {
     long sent = context.clock().nanos();
     boolean paused = isPaused();
     if (!paused && !named.candidates().isEmpty()) {
@@ -201,14 +239,19 @@ final class PrimaryProtocol {
             .map(heartbeat()::withMinimumPosition)
             .orElseGet(this::heartbeat);
     Map<String, String> addresses = context.peers().addresses();
+    CandidateSet deferred = named.candidates().isEmpty() ? synchronous : named;
     String nonce = context.nonces().get();
     Heartbeat next =
-        paused
-            ? last.deferring(named, addresses, nonce)
+        paused || named.candidates().isEmpty()
+            ? last.deferring(deferred, addresses, nonce)
             : last.renewed(named.candidates(), named.quorum(), addresses, nonce)
                 .seconded(needsSecond(named));
     state.onSending(next);
-    return beaten(context.heartbeats().replace(heartbeat(), next), next, named, sent);
+    return beaten(
+        context.heartbeats().replace(heartbeat(), next),
+        next,
+        () -> beat(named, synchronous),
+        sent);
   }
 
   /**
@@ -224,7 +267,7 @@ final class PrimaryProtocol {
   }
 
   private Optional<Heartbeat> beaten(
-      Optional<Heartbeat> now, Heartbeat next, CandidateSet named, long sent) {
+      Optional<Heartbeat> now, Heartbeat next, Supplier<Optional<Heartbeat>> again, long sent) {
     if (next.isStoredAs(now)) {
       state.beat(next);
       onConfirmed();
@@ -235,7 +278,7 @@ final class PrimaryProtocol {
       }
     } else if (now.isPresent() && next.isSameGrant(now.get())) {
       state.adoptEarlierHeartbeat(now.get());
-      return writes.lasts(context.clock().nanos()) ? beat(named) : Optional.empty();
+      return writes.lasts(context.clock().nanos()) ? again.get() : Optional.empty();
     }
     return now;
   }
@@ -336,7 +379,9 @@ final class PrimaryProtocol {
   private boolean arm() {
     return new HeartbeatLease(
             context.heartbeats(), context.self(), context.ttl(), context.wall(), context.nonces())
-        .take()
+        .take(
+            context.heartbeats().holdsRole() ? quorum.known() : CandidateSet.NOBODY,
+            context.peers().addresses())
         .filter(this::writeToken)
         .isPresent();
   }

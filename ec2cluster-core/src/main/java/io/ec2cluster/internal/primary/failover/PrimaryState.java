@@ -20,6 +20,7 @@ public final class PrimaryState {
   private Optional<RoleRecord> record = Optional.empty();
   private Optional<Heartbeat> heartbeat = Optional.empty();
   private Set<Electorate> electorates = Set.of();
+  private Told told = Told.NOTHING;
   private boolean disarming;
 
   /**
@@ -40,8 +41,28 @@ public final class PrimaryState {
     }
   }
 
-  /** What the next agent needs if the table does not answer it. */
-  public record Saved(RoleRecord record, Heartbeat heartbeat, Set<Electorate> electorates) {}
+  /**
+   * What this node's heartbeats have said about its commits. Commits begin to wait for other
+   * replicas only after a heartbeat that allows for it, so the last one sent is always true.
+   *
+   * @param replicas those that commits wait for, by the last heartbeat that was sent
+   * @param quorum see {@link Heartbeat#quorum()}
+   * @param deferring whether a heartbeat with deferred candidates may be the stored one
+   */
+  public record Told(Set<String> replicas, int quorum, boolean deferring) {
+    public static final Told NOTHING = new Told(Set.of(), 0, false);
+
+    private static Told by(Heartbeat last, boolean earlierOneDefers) {
+      return new Told(
+          last.synchronous().candidates(),
+          last.synchronous().quorum(),
+          earlierOneDefers || !last.deferred().candidates().isEmpty());
+    }
+  }
+
+  /** What the next agent needs to go on without the table, and to know who has the commits. */
+  public record Saved(
+      RoleRecord record, Heartbeat heartbeat, Set<Electorate> electorates, Told told) {}
 
   /**
    * Creates the state of an agent that has just started.
@@ -66,12 +87,27 @@ public final class PrimaryState {
     record = inherited.map(Saved::record);
     heartbeat = inherited.map(Saved::heartbeat);
     electorates = inherited.orElseThrow().electorates();
+    told = inherited.orElseThrow().told();
     // Once the table is back, disarm and arm again: this agent's settings may differ.
     disarming = true;
   }
 
+  /**
+   * What the last agent has said about the commits. Empty if anybody has written the role record
+   * since, because an operation by hand may have changed the data or the settings.
+   */
+  Optional<Told> lastTold(RoleRecord now) {
+    return inherited.filter(last -> now.isStoredAs(Optional.of(last.record()))).map(Saved::told);
+  }
+
+  /** Whether a heartbeat with deferred candidates may be the stored one. */
+  boolean mayDefer() {
+    return told.deferring();
+  }
+
   private void save() {
-    store.accept(record.flatMap(own -> heartbeat.map(held -> new Saved(own, held, electorates))));
+    store.accept(
+        record.flatMap(own -> heartbeat.map(held -> new Saved(own, held, electorates, told))));
   }
 
   /** The write lease, which says until when the engine may accept writes. */
@@ -132,6 +168,7 @@ public final class PrimaryState {
   void onGrant(Heartbeat grant, Set<String> candidates) {
     disarming = false;
     heartbeat = Optional.of(grant);
+    told = Told.by(grant, false);
     electorates = Set.of(new Electorate(ImmutableSet.copyOf(candidates), false));
     save();
   }
@@ -147,6 +184,7 @@ public final class PrimaryState {
   /** Called before a heartbeat is sent. */
   void onSending(Heartbeat next) {
     electorates = Sets.union(electorates, Set.of(Electorate.of(next))).immutableCopy();
+    told = Told.by(next, told.deferring());
     save();
   }
 
@@ -159,8 +197,14 @@ public final class PrimaryState {
 
   /** Called when the store has confirmed a heartbeat. */
   void beat(Heartbeat arrived) {
+    boolean narrows = electorates.size() > 1;
     heartbeat = Optional.of(arrived);
     electorates = Set.of(Electorate.of(arrived));
+    told = Told.by(arrived, false);
+    if (narrows) {
+      // The next agent need not ask for waivers from those that this heartbeat has withdrawn.
+      save();
+    }
   }
 
   /** Called when the store holds an earlier heartbeat of this node, whose answer was lost. */

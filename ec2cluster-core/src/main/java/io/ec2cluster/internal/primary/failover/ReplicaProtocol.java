@@ -141,9 +141,9 @@ final class ReplicaProtocol {
   }
 
   /**
-   * Gives the heartbeat lease back for a primary that died during a pause. Its write lease has no
-   * end, so its silence proves nothing, and the back end is asked. If that primary boots later, it
-   * disarms the record before it starts.
+   * Gives the heartbeat lease back for a primary that died with deferred candidates. Its write
+   * lease has no end, so its silence proves nothing, and the back end is asked. If that primary
+   * boots later, it disarms the record before it starts.
    */
   private boolean releaseIfAbandoned(Heartbeat silent) {
     Optional<RoleRecord> record = context.records().read();
@@ -236,6 +236,9 @@ final class ReplicaProtocol {
       return heartbeat.isPresent() && resume(record, heartbeat.get(), free.isPresent());
     }
     if (mustReadRecord) {
+      if (!state.hasRecord()) {
+        primary.recall(record);
+      }
       state.onRecord(record);
       return begin();
     }

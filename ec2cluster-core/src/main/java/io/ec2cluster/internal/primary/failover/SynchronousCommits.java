@@ -22,4 +22,7 @@ public interface SynchronousCommits {
    *     failed, and then some commits may wait for these replicas and others for those before
    */
   CompletableFuture<Boolean> await(Set<String> instanceIds);
+
+  /** Whether the server was stopped in order, and has not served since. Sends no requests. */
+  boolean isStopped();
 }

@@ -2,6 +2,8 @@ package io.ec2cluster.internal.primary.failover;
 
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
+import io.ec2cluster.internal.os.state.NodeFile;
+import io.ec2cluster.spi.OperationContext;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +33,22 @@ public record Waiver(long token, long since, long version) {
         && heartbeat.token() == token
         && heartbeat.since().getEpochSecond() == since
         && heartbeat.version() <= version;
+  }
+
+  /**
+   * Whether this node has given a waiver that covers a heartbeat.
+   *
+   * @throws io.ec2cluster.EnvironmentException if its waivers cannot be read
+   */
+  public static boolean isGivenFor(Heartbeat heartbeat, OperationContext context) {
+    return NodeFile.WAIVERS
+        .of(context)
+        .find()
+        .orElse("")
+        .lines()
+        .map(Waiver::parse)
+        .flatMap(Optional::stream)
+        .anyMatch(waiver -> waiver.covers(heartbeat));
   }
 
   /** The form in requests and on disk. */

@@ -187,11 +187,10 @@ class FailoverLoopTest {
     node.sampler.round();
 
     runFor(2);
-    assertThat(loop.requests()).doesNotContain(Request.SYNCHRONISATION);
+    assertThat(node.server.steps).isEmpty();
 
     runFor(1);
-    assertThat(loop.requests()).contains(Request.SYNCHRONISATION);
-    loop.synchronise();
+    Eventually.holds(() -> !node.server.steps.isEmpty());
     assertThat(node.server.steps).containsExactly("await []");
   }
 

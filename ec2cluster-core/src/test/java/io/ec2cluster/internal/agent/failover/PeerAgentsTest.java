@@ -39,7 +39,7 @@ class PeerAgentsTest {
             node.commits(),
             new WatchdogSupervisor(node.engine, node.writeLease, node.log),
             new RecentHeartbeats(
-                TableHeartbeatStore.of(node.engine.context()), node.samples, node.time),
+                TableHeartbeatStore.of(node.engine.context()), node.samples, node.time, () -> {}),
             node.log);
   }
 

@@ -25,7 +25,8 @@ class PrimaryStateFileTest {
           MadeUpHeartbeats.of("i-1", 2, "i-2", "i-3"),
           Set.of(
               new PrimaryState.Electorate(Set.of("i-2", "i-3"), true),
-              new PrimaryState.Electorate(Set.of(), false)));
+              new PrimaryState.Electorate(Set.of(), false)),
+          new PrimaryState.Told(Set.of("i-2", "i-3"), 2, true));
   private static final PrimaryStateFile.Content CONTENT =
       PrimaryStateFile.Content.of(
           STATE, List.of("0012", "1e5"), List.of(new Member("i-2", "10.0.0.2", 5432)));
@@ -53,6 +54,18 @@ class PrimaryStateFileTest {
     file.delete();
     file.write(CONTENT);
     assertThat(file.read()).contains(CONTENT);
+  }
+
+  @Test
+  void theFileOfAnEarlierVersionSaysNothingAboutTheCommits(@TempDir Path folder)
+      throws IOException {
+    Path path = folder.resolve("state");
+    new PrimaryStateFile(path).write(CONTENT);
+    Files.writeString(path, Files.readString(path).replace("\"told\"", "\"unknown\""));
+
+    assertThat(new PrimaryStateFile(path).read())
+        .map(content -> content.state().told())
+        .contains(PrimaryState.Told.NOTHING);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.ec2cluster.internal.primary.failover.Standings;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.ClientSessions;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
@@ -14,6 +15,7 @@ import io.ec2cluster.spi.RoleEngine;
 import io.ec2cluster.spi.Standing;
 import io.ec2cluster.spi.Step;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** An engine in memory, whose answers and faults a test sets. */
-final class ScriptedEngine implements RoleEngine, EngineNode {
+final class ScriptedEngine implements RoleEngine, EngineNode, ClientSessions {
   volatile Optional<Role> running = Optional.empty();
   volatile long offset = 100;
   boolean crashed;
@@ -39,6 +41,8 @@ final class ScriptedEngine implements RoleEngine, EngineNode {
   boolean canSynchronise = true;
   List<String> kill = List.of("true");
   List<String> followers = List.of();
+  Map<String, Long> unconfirmed = Map.of();
+  Runnable whileDisconnecting = () -> {};
   final Map<String, Standing> others = new ConcurrentHashMap<>();
 
   /** The names of the steps that fail. */
@@ -156,6 +160,32 @@ final class ScriptedEngine implements RoleEngine, EngineNode {
     return followers.stream()
         .map(id -> new Follower(id, true, "streaming", false, OptionalLong.of(0), Optional.empty()))
         .toList();
+  }
+
+  @Override
+  public Map<String, Long> unconfirmedFollowers() {
+    return unconfirmed;
+  }
+
+  @Override
+  public Optional<ClientSessions> clientSessions() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public int disconnectWriters() {
+    return 0;
+  }
+
+  @Override
+  public boolean disconnectOlderThan(Duration age) {
+    return true;
+  }
+
+  @Override
+  public int disconnectWaitingCommits() {
+    whileDisconnecting.run();
+    return 1;
   }
 
   @Override

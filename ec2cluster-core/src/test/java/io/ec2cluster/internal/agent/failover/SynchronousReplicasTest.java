@@ -11,6 +11,7 @@ import io.ec2cluster.spi.Standing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -37,15 +38,11 @@ class SynchronousReplicasTest {
   @Test
   void aChangeIsMadeOnce() {
     node.sample();
-    assertThat(replicas.isDue()).isFalse();
-    CompletableFuture<Boolean> done = replicas.await(Set.of("i-2"));
-    assertThat(replicas.isDue()).isTrue();
 
-    replicas.change();
-    replicas.change();
+    assertThat(change(replicas, "i-2")).isTrue();
+    replicas.startChange();
+    replicas.end();
 
-    assertThat(done).isCompletedWithValue(true);
-    assertThat(replicas.isDue()).isFalse();
     assertThat(node.server.steps).containsExactly("await [i-2]");
   }
 
@@ -60,12 +57,37 @@ class SynchronousReplicasTest {
   @Test
   void aChangeOfAnEarlierTermIsNotMade() {
     node.sample();
+    node.promotion.order(claimedBy("i-1", 2), false);
     CompletableFuture<Boolean> done = replicas.await(Set.of("i-2"));
     node.beginTerm();
+    node.promotion.cancel();
 
-    replicas.change();
+    replicas.startChange();
 
-    assertThat(done).isCompletedWithValue(false);
+    assertThat(done).succeedsWithin(ofSeconds(30)).isEqualTo(false);
+    assertThat(node.server.steps).isEmpty();
+  }
+
+  @Test
+  void aChangeDoesNotWaitForTheCommandThatHoldsTheNodesLock() {
+    node.sample();
+    OperationContext context = node.engine.context();
+    NodeLock lock =
+        NodeLock.acquire(context.stateDirectory(), "maindb", "i-1", "handover", node.time);
+
+    try (lock) {
+      assertThat(change(replicas)).isTrue();
+    }
+
+    assertThat(node.server.steps).containsExactly("await []");
+  }
+
+  @Test
+  void aServerThatHasStoppedSinceTheLastSampleIsLeftAlone() {
+    node.sample();
+    node.server.running = Optional.empty();
+
+    assertThat(change(replicas)).isFalse();
     assertThat(node.server.steps).isEmpty();
   }
 
@@ -221,8 +243,7 @@ class SynchronousReplicasTest {
 
   private static boolean change(SynchronousReplicas replicas, String... instanceIds) {
     CompletableFuture<Boolean> done = replicas.await(Set.of(instanceIds));
-    replicas.change();
-    assertThat(done).isDone();
+    assertThat(done).succeedsWithin(ofSeconds(30));
     return done.join();
   }
 }

@@ -157,19 +157,6 @@ class NodeRulesTest {
   }
 
   @Test
-  void commitsWaitForATaskOnlyBriefly() {
-    primary.requests.add(Request.TASK);
-    assertThat(primary.next()).startsWith("RUN_TASK");
-
-    primary.requests.add(Request.SYNCHRONISATION);
-
-    assertThat(primary.next()).startsWith("CANCEL after 5 s");
-    primary.ends(Result.POSTPONED);
-    assertThat(primary.next())
-        .isEqualTo("SYNCHRONISE after 1 s: commits have to wait for other replicas");
-  }
-
-  @Test
   void aPromotionThatARebootCutOffIsFinishedOnceTheOthersHadTheirTurn() {
     replica.reads(claimedBy("i-1", 2)).is(ServerState.CRASHED).restartAgent();
 

@@ -103,23 +103,6 @@ class RuleGuardsTest {
   }
 
   @Test
-  void aChangeOfTheSynchronousReplicasCancelsNoHandover() {
-    primary.requests.add(Request.HANDOVER);
-    assertThat(primary.next()).startsWith("HAND_OVER");
-
-    primary.requests.add(Request.SYNCHRONISATION);
-
-    assertNever(primary);
-  }
-
-  @Test
-  void theSynchronousReplicasOfAServerThatIsDownAreNotChanged() {
-    primary.requests.add(Request.SYNCHRONISATION);
-
-    assertNever(primary.is(ServerState.STOPPED));
-  }
-
-  @Test
   void withoutAutomaticFailoverTheAgentTakesNoPartInAHandover() {
     replica.automatic = false;
     primary.automatic = false;

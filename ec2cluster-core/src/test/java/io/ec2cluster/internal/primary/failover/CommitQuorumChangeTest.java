@@ -196,4 +196,9 @@ class CommitQuorumChangeTest implements SynchronousCommits {
     awaited.add(instanceIds);
     return change;
   }
+
+  @Override
+  public boolean isStopped() {
+    return false;
+  }
 }

@@ -67,4 +67,9 @@ class CommitQuorumTest implements SynchronousCommits {
     awaited.add(instanceIds);
     return CompletableFuture.completedFuture(true);
   }
+
+  @Override
+  public boolean isStopped() {
+    return false;
+  }
 }

@@ -67,6 +67,8 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
   boolean published;
   BooleanSupplier stops = () -> true;
   int replicas;
+  boolean stopped;
+  boolean knowsReplicas = true;
   CompletableFuture<Boolean> synchronised = completedFuture(true);
   final List<Set<String>> awaited = new ArrayList<>();
 
@@ -288,7 +290,12 @@ final class ScriptedNode implements HeartbeatStore, Peers, PrimaryEngine, Synchr
 
   @Override
   public Optional<Set<String>> connected() {
-    return Optional.of(fit);
+    return answer(knowsReplicas, fit);
+  }
+
+  @Override
+  public boolean isStopped() {
+    return stopped;
   }
 
   @Override

@@ -5,7 +5,9 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.SettingsFileLock;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
@@ -120,36 +122,17 @@ public final class SynchronousStandbys {
   private void write(StepContext step) throws InterruptedException {
     Set<String> members = instanceIds.get();
     String names = valueFor(members);
-    server.config().set(settingsFor(members), Role.PRIMARY, server.settings().manage());
+    set(settingsFor(members));
     if (server.processes().postmaster().isEmpty()) {
       // A promotion goes on after a crash, and starts the server next.
       return;
     }
-    server.control().reloadInSession();
-    try {
-      server.awaitAnswer(
-          step, "the server to apply " + SETTING, () -> inForce().equals(Optional.of(names)));
-    } catch (DeadlineException overridden) {
-      throw new EnvironmentException(
-          "the server goes on with "
-              + SETTING
-              + " = '"
-              + inForce().orElse("?")
-              + "' instead of '"
-              + names
-              + "', so that commits do not wait as synchronous.replicas says: SELECT source,"
-              + " sourcefile FROM pg_settings WHERE name = '"
-              + SETTING
-              + "' shows where it is set; remove it there",
-          overridden);
-    }
-    if (!names.isEmpty() && server.data().preparedRole() == Role.PRIMARY) {
-      // Commits that wait already are judged by the new list only when a replica reports again,
-      // which without new WAL takes 10 s (source, SyncRepReleaseWaiters).
-      server.sql().rowIfAnswered("SELECT txid_current() WHERE NOT pg_is_in_recovery();");
+    apply(names, step);
+    if (server.data().preparedRole() == Role.PRIMARY) {
+      releaseCommits(names, step);
     }
     if (members.size() < wanted) {
-      step.notDone(
+      step.skipped(
           "synchronous.replicas is "
               + wanted
               + (members.isEmpty()
@@ -158,6 +141,67 @@ public final class SynchronousStandbys {
                           ? "commits block until one is back (synchronous.strict)"
                           : "commits wait for nobody")
                   : ", and commits wait only for the " + members.size() + " available"));
+    }
+  }
+
+  private void releaseCommits(String names, StepContext step) throws InterruptedException {
+    if (!names.isEmpty()) {
+      // Commits that wait already are judged by the new list only when a replica reports again,
+      // which without new WAL takes 10 s (source, SyncRepReleaseWaiters).
+      server.sql().rowIfAnswered("SELECT txid_current() WHERE NOT pg_is_in_recovery();");
+    } else if (server.context().settings().failover() == FailoverPolicy.AUTOMATIC) {
+      StandInReplica standIn = new StandInReplica(server);
+      while (standIn.isNeeded()) {
+        standInOnce(standIn, step);
+      }
+    }
+  }
+
+  /** The file has the empty list again at once, so that no restart finds the stand-in's name. */
+  private void standInOnce(StandInReplica standIn, StepContext step) throws InterruptedException {
+    try {
+      set(Map.of(SETTING, StandInReplica.LISTED));
+      try {
+        apply(StandInReplica.LISTED, step);
+      } finally {
+        evenIfInterrupted(() -> set(Map.of(SETTING, "")));
+      }
+      standIn.confirmCommits();
+    } finally {
+      if (server.processes().postmaster().isPresent()) {
+        evenIfInterrupted(() -> apply("", step));
+      }
+    }
+  }
+
+  /** Commits would go on waiting for a stand-in that has ended with its agent. */
+  private static void evenIfInterrupted(SettingsFileLock.Update update)
+      throws InterruptedException {
+    boolean interrupted = Thread.interrupted();
+    try {
+      update.run();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private void set(Map<String, String> values) throws InterruptedException {
+    SettingsFileLock.during(
+        server, () -> server.config().set(values, Role.PRIMARY, server.settings().manage()));
+  }
+
+  private void apply(String names, StepContext step) throws InterruptedException {
+    server.control().reloadInSession();
+    try {
+      server.awaitAnswer(
+          step, "the server to apply " + SETTING, () -> inForce().equals(Optional.of(names)));
+    } catch (DeadlineException overridden) {
+      throw new EnvironmentException(
+          "the server goes on with %1$s = '%2$s' instead of '%3$s', so that commits do not wait as synchronous.replicas says: SELECT source, sourcefile FROM pg_settings WHERE name = '%1$s' shows where it is set; remove it there"
+              .formatted(SETTING, inForce().orElse("?"), names),
+          overridden);
     }
   }
 }

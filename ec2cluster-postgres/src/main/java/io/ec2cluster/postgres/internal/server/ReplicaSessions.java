@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The applications' sessions on a standby. */
+/** The applications' sessions on a standby, and on a primary that is cut off. */
 public final class ReplicaSessions implements ClientSessions {
   /** Needs no log, but misses a client that has rolled back since. */
   private static final String LAST_WROTE =
@@ -61,6 +61,16 @@ public final class ReplicaSessions implements ClientSessions {
     """
             .formatted(IDLE, CLIENTS, age.toSeconds()))
         .isEmpty();
+  }
+
+  /**
+   * Postgres answers a cancel during that wait with success, and a termination with no answer to
+   * the commit (source, {@code SyncRepWaitForLSN}).
+   */
+  @Override
+  public int disconnectWaitingCommits() throws InterruptedException {
+    return ask("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND backend_type = 'client backend';")
+        .size();
   }
 
   /** The agent's open session also works when the clients have taken every connection. */

@@ -10,6 +10,7 @@ import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
 import io.ec2cluster.postgres.internal.server.LastWorkingSettings;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.SettingsFileLock;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Action;
 import io.ec2cluster.spi.Step;
@@ -62,7 +63,7 @@ public final class SettingsRollback {
     }
     inUse.confirm();
     if (hasUntried() || inUse.hasUntriedUsers()) {
-      step.notDone(
+      step.skipped(
           "the server runs with the settings that last worked here, and the configuration has others: 'ec2cluster reload' tries them");
     }
   }
@@ -168,7 +169,7 @@ public final class SettingsRollback {
     try {
       write();
     } catch (EnvironmentException unwritable) {
-      step.notDone("the server starts with the files that it has: " + unwritable.getMessage());
+      step.skipped("the server starts with the files that it has: " + unwritable.getMessage());
     }
     try {
       start.run(step);
@@ -206,19 +207,23 @@ public final class SettingsRollback {
 
   /** Puts the settings in use into the files, and leaves those of the role as they are. */
   private void write() throws InterruptedException {
-    Map<String, String> written = server.config().ownedValues();
-    if (written.isEmpty()) {
+    if (server.config().ownedValues().isEmpty()) {
       return;
     }
+    SettingsFileLock.during(server, this::writeSettings);
+    List<String> hba = new HbaBlock(server).linesInUse();
+    if (!server.config().hbaHolds(hba)) {
+      server.config().writeHba(hba);
+    }
+  }
+
+  private void writeSettings() throws InterruptedException {
+    Map<String, String> written = server.config().ownedValues();
     Map<String, String> values = SettingsSteps.ofBothRoles(server, role);
     values.putAll(Maps.filterKeys(written, LastWorkingSettings::isOfRole));
     inUse.dropPending();
     if (!values.equals(written)) {
       server.config().write(values, role, true);
-    }
-    List<String> hba = new HbaBlock(server).linesInUse();
-    if (!server.config().hbaHolds(hba)) {
-      server.config().writeHba(hba);
     }
   }
 }

@@ -13,6 +13,7 @@ import io.ec2cluster.postgres.internal.replication.StandbyConfig;
 import io.ec2cluster.postgres.internal.replication.SynchronizedStandbySlots;
 import io.ec2cluster.postgres.internal.replication.SynchronousStandbys;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.SettingsFileLock;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.postgres.internal.server.StandbySignal;
 import io.ec2cluster.role.Role;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** Writes the settings of a role. If the user manages them, says what to write. */
@@ -101,8 +103,12 @@ public final class SettingsSteps {
     recovery.ifPresent(r -> r.notes().forEach(step::note));
     if (needsFile()) {
       server.inUse().dropPending();
-      Set<String> removed =
-          server.config().write(content(recovery), role, server.settings().manage());
+      Set<String> removed = new TreeSet<>();
+      SettingsFileLock.during(
+          server,
+          () ->
+              removed.addAll(
+                  server.config().write(content(recovery), role, server.settings().manage())));
       if (!removed.isEmpty()) {
         step.note(
             "removed from postgresql.auto.conf, where it would have overridden ec2cluster's"
