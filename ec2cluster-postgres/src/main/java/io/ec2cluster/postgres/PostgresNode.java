@@ -557,6 +557,22 @@ final class PostgresNode implements EngineNode, Site {
   }
 
   @Override
+  public Optional<String> whyMustStop() {
+    return Interruptible.ask(standby.get()::whyMustStop);
+  }
+
+  @Override
+  public List<Step> announceTimeline() {
+    return Interruptible.ask(standby.get()::announceTimeline);
+  }
+
+  @Override
+  public Optional<Plan> rewindStandby() {
+    return Interruptible.ask(
+        () -> standby.get().rewind(new PostgresEngine(server.get().machine())));
+  }
+
+  @Override
   public Optional<Plan> foundStandby() {
     return Interruptible.ask(() -> standby.get().found(new PostgresEngine(server.get().machine())));
   }

@@ -183,7 +183,7 @@ class StandbyClusterIT {
     east.backed.reachArchive(false);
 
     assertThat(west.run("status").expect(10).output()).contains("standby-behind");
-    west.run("standby", "promote", ACCEPT).expect(0);
+    west.run("standby", "promote", ACCEPT).expect(10);
     west.insert(2);
     assertThat(west.run("status").expect(10).output()).contains("standby-unfinished");
     east.backed.reachArchive(true);

@@ -52,6 +52,7 @@ import io.ec2cluster.internal.health.status.ClusterObservation;
 import io.ec2cluster.internal.health.status.NodeChecks;
 import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.internal.os.threads.DaemonThreads.Work;
+import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.failover.AgentClient;
 import io.ec2cluster.internal.primary.failover.Heartbeat;
 import io.ec2cluster.internal.primary.failover.Topology;
@@ -283,6 +284,11 @@ final class RoleAgent {
     }
     if (settings.agent().openToNetwork() || failover.isPresent()) {
       loops.add(loop("siblings", siblings::round, siblings::awaitNextRound));
+    }
+    if (settings.backup().to().isPresent() && Site.of(engine.node()).isPresent()) {
+      SiteLoop site = new SiteLoop(engine, samples, log, time);
+      loops.add(loop("mark", site::stopIfReplaced, site::awaitMark));
+      loops.add(loop("timeline", site::keepTimeline, site::awaitTimeline));
     }
     loops.add(loop("disks", disks::round, disks::awaitNextRound));
     Work beat = () -> time.sleep(Heartbeat.interval(settings.failoverAfter()));

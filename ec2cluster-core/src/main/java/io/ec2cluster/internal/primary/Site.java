@@ -15,6 +15,12 @@ public interface Site {
   /** The note in a repository that a standby cluster writes when it replaces its source. */
   String REPLACED = "replaced";
 
+  /** The line of a mark whose promotion can still be refused. Every other mark is final. */
+  String PROVISIONAL = "provisional";
+
+  /** The line of a mark whose standby has not followed the source's major upgrade. */
+  String OTHER_DATA = "other data";
+
   /** The answer to any other promotion of a standby cluster's node. */
   String NOT_PROMOTED =
       "this is a standby cluster: run 'ec2cluster standby promote' or 'ec2cluster standby detach'";
@@ -36,8 +42,20 @@ public interface Site {
 
   /** What a mark means, and what to do. Its first line is for people. */
   static String replacedBy(String mark) {
-    return "this cluster was replaced by its standby %s, so it must not take writes. To follow that one, set postgres.standby.from and run 'ec2cluster standby start'. If it is gone for good, 'ec2cluster standby detach --force' removes its mark"
-        .formatted(mark.strip().lines().findFirst().orElse(""));
+    List<String> lines = mark.strip().lines().toList();
+    String standby = lines.stream().findFirst().orElse("");
+    String removal = "If it is gone for good, 'ec2cluster standby detach --force' removes its mark";
+    if (lines.contains(PROVISIONAL)) {
+      return "the standby %s is checking whether it may replace this cluster, so no server here may begin to take writes. If its command was interrupted, run 'ec2cluster standby promote' there again, or 'ec2cluster standby start' to call it off. %s"
+          .formatted(standby, removal);
+    }
+    return "this cluster was replaced by its standby %s, so it must not take writes. %s. %s"
+        .formatted(
+            standby,
+            lines.contains(OTHER_DATA)
+                ? "That one has the data from before this cluster's major upgrade, so only a new standby cluster can follow it"
+                : "To follow that one, set postgres.standby.from and run 'ec2cluster standby start'",
+            removal);
   }
 
   /** Whether this node's data follows a source. */
@@ -49,6 +67,15 @@ public interface Site {
    * @param clientsWait whether the answer of the last half minute will do
    */
   Optional<String> whyReplaced(boolean clientsWait);
+
+  /** Why a running primary has to stop, which only a final mark demands. Needs no lock. */
+  Optional<String> whyMustStop();
+
+  /** Tells standby clusters which timeline the published primary writes on. Needs no lock. */
+  List<Step> announceTimeline();
+
+  /** The plan by which a standby follows again after a takeover in its source, if it needs one. */
+  Optional<Plan> rewindStandby();
 
   /** What {@code init} has to do instead of its own plan, because this is a new standby's node. */
   Optional<Plan> foundStandby();

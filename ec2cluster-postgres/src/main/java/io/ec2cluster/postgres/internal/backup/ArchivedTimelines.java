@@ -124,7 +124,8 @@ public final class ArchivedTimelines {
     }
   }
 
-  private boolean has(Path history) throws InterruptedException {
+  /** Whether the archive has a history of this name. */
+  public boolean has(Path history) throws InterruptedException {
     String name = String.valueOf(history.getFileName());
     try (TemporaryFolder folder = new TemporaryFolder(server)) {
       Command get =

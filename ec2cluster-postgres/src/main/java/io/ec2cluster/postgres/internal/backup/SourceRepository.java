@@ -25,26 +25,63 @@ public final class SourceRepository {
   private final Server server;
   private final BackupSurvey survey;
   private final RestorePath latest;
+  private final Optional<TimelineNote> timelineNote;
 
-  private SourceRepository(Server server, BackupSurvey survey) {
+  private SourceRepository(
+      Server server, BackupSurvey survey, Optional<TimelineNote> timelineNote) {
     this.server = server;
     this.survey = survey;
     this.latest = Iterables.getLast(survey.routes());
+    this.timelineNote = timelineNote;
   }
 
   /** Refuses a location from which nothing can be restored. */
   public static SourceRepository read(Server server, String location) throws InterruptedException {
-    Stanza stanza = Stanza.read(server, location);
+    return of(server, Stanza.read(server, location));
+  }
+
+  /** The same for data with this system identifier, which the source may have upgraded since. */
+  public static SourceRepository readFor(Server server, String location, String identity)
+      throws InterruptedException {
+    Stanza current = Stanza.read(server, location);
+    return of(
+        server,
+        current.generations().reversed().stream()
+            .filter(generation -> generation.identity().equals(Optional.of(identity)))
+            .findFirst()
+            .orElse(current));
+  }
+
+  private static SourceRepository of(Server server, Stanza stanza) throws InterruptedException {
     if (!stanza.backups().isEmpty()) {
-      BackupSurvey survey =
-          BackupSurvey.of(server, stanza, stanza.archive(false), OptionalInt.empty());
+      Archive archive = stanza.archive(false);
+      Optional<TimelineNote> note = archive.read(TimelineNote.NAME).flatMap(TimelineNote::parse);
+      BackupSurvey survey = BackupSurvey.of(server, stanza, archive, OptionalInt.empty());
+      if (note.isPresent() && !note.get().isOutdated(survey.log(), stanza.now())) {
+        survey = along(survey, note.get().timeline());
+      }
       if (!survey.routes().isEmpty()) {
-        return new SourceRepository(server, survey);
+        return new SourceRepository(server, survey, note);
       }
     }
+    String location = stanza.location();
     throw new RefusedException(
         "postgres.standby.from: found no usable backup in %s, expected the backup.to of another cluster. Correct it, or run 'ec2cluster backup now' there"
             .formatted(location));
+  }
+
+  private static BackupSurvey along(BackupSurvey all, int timeline) throws InterruptedException {
+    return new BackupSurvey(
+        all.stanza(),
+        all.backups(),
+        all.archive(),
+        all.log(),
+        all.commits(),
+        RestorePath.all(
+            all.backups(),
+            all.log(),
+            OptionalInt.of(timeline),
+            (history, first, last) -> Optional.empty()));
   }
 
   /**
@@ -86,7 +123,27 @@ public final class SourceRepository {
     survey.stanza().requireSameVersion();
   }
 
-  /** That of the last timeline of which the source has archived a segment. */
+  /** What the source's primary has last said of its timeline. */
+  public Optional<TimelineNote> timelineNote() {
+    return timelineNote;
+  }
+
+  /** Whether a timeline above the source's own is known to be one that it has never followed. */
+  public boolean hasAbandoned(int timeline) {
+    return timeline > history().timeline()
+        && timelineNote.filter(note -> note.rulesOut(timeline)).isPresent();
+  }
+
+  /**
+   * Whether a timeline has segments that the source's primary has neither named nor ruled out yet.
+   */
+  public boolean awaitsNote() {
+    return timelineNote.isPresent()
+        && survey.log().timelines().stream()
+            .anyMatch(one -> one > Math.max(timelineNote.get().highest(), history().timeline()));
+  }
+
+  /** That of the source's own last timeline of which it has archived a segment. */
   public TimelineHistory history() {
     return latest.history();
   }
@@ -162,12 +219,6 @@ public final class SourceRepository {
   /** A note's text; blank without one. */
   public String note(String name) throws InterruptedException {
     return survey.archive().read(name).orElse("");
-  }
-
-  /** Writes the mark, which is all that a standby cluster ever writes there. */
-  public static void mark(Server server, String location, String stanza, String text)
-      throws InterruptedException {
-    Archive.write(server, location, stanza, Site.REPLACED, text);
   }
 
   /**

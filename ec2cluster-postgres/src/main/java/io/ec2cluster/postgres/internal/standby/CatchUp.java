@@ -5,6 +5,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.internal.commands.backup.RoleReset;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.internal.backup.SourceRepository;
+import io.ec2cluster.postgres.internal.backup.TimelineNote;
 import io.ec2cluster.postgres.internal.format.Lsn;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
@@ -20,6 +21,7 @@ record CatchUp(RoleEngine engine, Server server, SourceRepository source) {
 
   /** Fails if the replay stands still for as long as a start may take. */
   void run(Optional<ShutdownNote> shutdown, StepContext step) throws InterruptedException {
+    TimelineNote.admit(server, source.history().timeline());
     Lsn position = replay().position();
     long end = source.endFrom(position);
     if (shutdown.isPresent() && !position.isAfter(shutdown.get().checkpoint())) {

@@ -39,8 +39,7 @@ final class MarkWatch {
 
   /** The objection to a primary here. */
   Optional<String> look(boolean clientsWait) throws InterruptedException {
-    // Data that has no such folder beside it has not been this cluster's yet.
-    if (!program.isOn() || Files.notExists(program.folder()) || server.data().isEmpty()) {
+    if (!canBeMarked()) {
       return Optional.empty();
     }
     if (clientsWait && isYoungerThan(RECENT)) {
@@ -67,7 +66,31 @@ final class MarkWatch {
     }
   }
 
-  /** The same from memory, for a replica's standing. */
+  /** The objection to a primary that runs. A provisional mark is none, and is not remembered. */
+  Optional<String> lookForFinal() throws InterruptedException {
+    if (!canBeMarked()) {
+      return Optional.empty();
+    }
+    String mark;
+    try {
+      mark = read(PATIENCE);
+    } catch (EnvironmentException | UsageException unknown) {
+      // The health checks of the backups report a repository that cannot be read.
+      mark = remembered();
+    }
+    boolean isFinal = !mark.isBlank() && Mark.parse(mark).map(Mark::isFinal).orElse(true);
+    if ((isFinal || mark.isBlank()) && !mark.equals(remembered())) {
+      remember(mark);
+    }
+    return isFinal ? objection(mark) : Optional.empty();
+  }
+
+  /** Data that has no such folder beside it has not been this cluster's yet. */
+  private boolean canBeMarked() {
+    return program.isOn() && Files.exists(program.folder()) && !server.data().isEmpty();
+  }
+
+  /** {@link #look} from memory, for a replica's standing. */
   Optional<String> lately() {
     return seen.toFile().length() > 0 && isYoungerThan(DISCOURAGED)
         ? objection(remembered())

@@ -64,19 +64,34 @@ record Replay(
         .toList();
   }
 
-  /**
-   * Why the archive can never bring the server to the source's latest state. Its timeline is that
-   * of its newest segment, because SQL learns of a new one only at the next restart point.
-   */
-  Optional<String> obstacle(Server server, SourceRepository source) throws InterruptedException {
-    if (!source.identity().equals(server.data().control().systemIdentifier())) {
-      return Optional.of("its source has other data now, as after a major upgrade");
-    }
-    int timeline = Integer.parseInt(Iterables.getLast(segments(server), "00000001"), 0, 8, 16);
+  /** That of the newest segment, because SQL learns of a new one only at the next restart point. */
+  static int timeline(Server server) {
+    return Integer.parseInt(Iterables.getLast(segments(server), "00000001"), 0, 8, 16);
+  }
+
+  boolean isOfSameData(Server server, SourceRepository source) throws InterruptedException {
+    return source.identity().equals(server.data().control().systemIdentifier());
+  }
+
+  /** Whether the server has applied changes that are not in the source's history. */
+  boolean hasDiverged(Server server, SourceRepository source) {
+    int timeline = timeline(server);
     TimelineHistory history = source.history();
-    if (timeline < history.timeline()
-        && history.endOf(timeline).filter(fork -> !position.isAfter(fork)).isEmpty()) {
-      return Optional.of("it has changes that its source has lost in a takeover or a restore");
+    return source.hasAbandoned(timeline)
+        || (timeline < history.timeline()
+            && history.endOf(timeline).filter(fork -> !position.isAfter(fork)).isEmpty());
+  }
+
+  /** Why the archive can never bring the server to the source's latest state. */
+  Optional<String> obstacle(Server server, SourceRepository source) throws InterruptedException {
+    if (!isOfSameData(server, source)) {
+      return Optional.of("its source has other data now");
+    }
+    if (hasDiverged(server, source)) {
+      return Optional.of(
+          source.hasAbandoned(timeline(server))
+              ? "it is on a timeline that its source has never followed"
+              : "it has changes that its source has lost in a takeover or a restore");
     }
     return source.leadsOn(position)
         ? Optional.empty()

@@ -67,7 +67,9 @@ record ShutdownNote(int timeline, Lsn checkpoint, boolean unlogged, String pages
                 found.group(3) != null,
                 found.group(4)))
         .filter(note ->
-            note.timeline() == source.highestTimeline()
+            (note.timeline() == source.highestTimeline()
+                    || (note.timeline() == source.history().timeline()
+                        && source.hasAbandoned(source.highestTimeline())))
                 && source.segmentOf(note.checkpoint()) == source.end());
   }
 

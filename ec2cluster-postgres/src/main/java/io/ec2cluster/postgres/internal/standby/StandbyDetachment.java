@@ -101,6 +101,7 @@ final class StandbyDetachment {
     if (delayed) {
       cutLog(Comparators.max(shown, server.data().control().minimumRecovery()), size);
     }
+    StandbyRewind.end(server);
     Departure.DETACHING.note(server);
   }
 

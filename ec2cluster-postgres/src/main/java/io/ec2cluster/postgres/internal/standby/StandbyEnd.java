@@ -6,6 +6,7 @@ import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.commands.backup.BackupOperations;
 import io.ec2cluster.internal.commands.backup.RoleReset;
+import io.ec2cluster.internal.plan.NestedStepContext;
 import io.ec2cluster.internal.primary.election.Leader;
 import io.ec2cluster.internal.primary.steps.RoleRecords;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
@@ -83,9 +84,7 @@ final class StandbyEnd {
   }
 
   void stop(StepContext step) throws InterruptedException {
-    for (Step stop : engine.node(context).stop()) {
-      stop.action().run(step);
-    }
+    NestedStepContext.run(engine.node(context).stop(), step);
   }
 
   /** Stops the server, and lets it forget the timelines of the source that it cannot follow. */

@@ -35,7 +35,15 @@ record StandbyLag(String text, OptionalLong bytes, List<HealthFinding> findings)
       throws InterruptedException {
     try {
       StandbySource source = StandbySource.of(server, signal);
-      SourceRepository repository = source.read();
+      Optional<SourceRepository> followed = source.readUnlessUpgraded();
+      if (followed.isEmpty()) {
+        return Optional.of(
+            new StandbyLag(
+                "cannot follow",
+                OptionalLong.empty(),
+                List.of(HealthCheck.STANDBY_BEHIND.saying(upgradedSource(source)))));
+      }
+      SourceRepository repository = followed.get();
       // Asked last, so that what is archived meanwhile does not count as lag.
       Optional<Replay> replay = Replay.ask(server);
       return replay.isEmpty()
@@ -81,7 +89,7 @@ record StandbyLag(String text, OptionalLong bytes, List<HealthFinding> findings)
                           : HealthCheck.STANDBY_BEHIND.remedy())));
     }
     String mark = repository.note(Site.REPLACED);
-    if (!mark.isBlank() && !Mark.isOwn(server, mark)) {
+    if (Mark.isForeign(server, mark)) {
       findings.add(HealthCheck.STANDBY_BEHIND.saying(replacedSource(mark)));
     }
     // The server connects only once it has applied the whole archive, which a delay puts off.
@@ -102,6 +110,12 @@ record StandbyLag(String text, OptionalLong bytes, List<HealthFinding> findings)
                 .orElse(""),
         OptionalLong.of(end.bytesAheadOf(replay.position())),
         List.copyOf(findings));
+  }
+
+  /** What to say of a source whose data is no longer the standby's. */
+  static String upgradedSource(StandbySource source) {
+    return "the standby cannot follow, because %s has other data now, as after a major upgrade. A new standby cluster with the source's version gets all that is archived there. If the source is lost, 'ec2cluster standby promote --accept-data-loss' makes this one take writes, without the changes since the upgrade"
+        .formatted(source.from());
   }
 
   /** What to say of a source that has another standby's mark. */

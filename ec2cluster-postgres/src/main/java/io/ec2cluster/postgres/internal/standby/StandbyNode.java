@@ -62,6 +62,35 @@ public final class StandbyNode {
     return new MarkWatch(server).look(clientsWait);
   }
 
+  /** See {@link Site#whyMustStop}. */
+  public Optional<String> whyMustStop() throws InterruptedException {
+    if (!mayWrite()) {
+      return Optional.empty();
+    }
+    Optional<String> why = new MarkWatch(server).lookForFinal();
+    // A command may have made the data a standby's while the repository was read.
+    return why.filter(any -> mayWrite());
+  }
+
+  /** A cluster that is being promoted may still have the mark from when it was replaced. */
+  private boolean mayWrite() {
+    return server.processes().postmaster().isPresent()
+        && server.data().preparedRole() == Role.PRIMARY
+        && Departure.find(server).filter(one -> one != Departure.UNMARKED).isEmpty();
+  }
+
+  /** See {@link Site#announceTimeline}. */
+  public List<Step> announceTimeline() throws InterruptedException {
+    return follows() ? List.of() : new TimelineAnnouncement(server).steps();
+  }
+
+  /** See {@link Site#rewindStandby}. */
+  public Optional<Plan> rewind(RoleEngine engine) throws InterruptedException {
+    return server.settings().standby().isPresent()
+        ? new StandbyRewind(engine, server).plan()
+        : Optional.empty();
+  }
+
   /** Reads the mark while no client waits. */
   public List<Step> preparePromotion() {
     return new PgBackRest(server).isOn()

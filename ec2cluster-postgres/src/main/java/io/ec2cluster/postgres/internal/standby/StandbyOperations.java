@@ -91,6 +91,10 @@ public final class StandbyOperations {
 
   /** The answer to a command that has done its work before, or has none here. */
   static Plan noStandby(Server server) throws InterruptedException {
+    if (StandbyRewind.isBegun(server)) {
+      throw new RefusedException(
+          "the standby's rewind is not finished: run 'ec2cluster standby start' first, with --reclone if the source is down");
+    }
     Optional<String> replaced = new MarkWatch(server).look(false);
     if (replaced.isPresent() || server.data().isEmpty()) {
       throw new RefusedException(replaced.orElse("this node has no data: run 'ec2cluster init'"));

@@ -2,10 +2,10 @@ package io.ec2cluster.postgres.internal.standby;
 
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.steps.EnginePresence;
 import io.ec2cluster.postgres.StandbyPromoteOptions;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
+import io.ec2cluster.postgres.internal.backup.SourceArchive;
 import io.ec2cluster.postgres.internal.backup.SourceRepository;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.StandbySignal;
@@ -19,7 +19,8 @@ import java.util.Optional;
 
 /**
  * The plan of {@code standby promote}: judge the source → mark it → judge it again → catch up →
- * promote → {@code init} → backup. A failure before the promotion takes the mark back.
+ * make the mark final → promote → {@code init} → backup. A failure before the mark is final takes
+ * it back.
  */
 final class StandbyPromotion {
   /**
@@ -36,7 +37,11 @@ final class StandbyPromotion {
   private Optional<SourceVerdict> verdict = Optional.empty();
   private boolean tried;
   private boolean requested;
+
+  /** Whether the source has the final mark. */
   private boolean marked;
+
+  private boolean otherData;
 
   StandbyPromotion(RoleEngine engine, Server server, StandbyPromoteOptions options) {
     this.engine = engine;
@@ -88,8 +93,10 @@ final class StandbyPromotion {
         .steps(
             end.finishing(
                 this::finish,
-                "Point the clients here. In the old cluster, set postgres.standby.from to %s and run 'ec2cluster standby start'"
-                    .formatted(own())))
+                otherData
+                    ? "Point the clients here. The old cluster has another major version, so only a new standby cluster can follow this one"
+                    : "Point the clients here. In the old cluster, set postgres.standby.from to %s and run 'ec2cluster standby start'"
+                        .formatted(own())))
         .build();
   }
 
@@ -100,6 +107,7 @@ final class StandbyPromotion {
       throw new RefusedException(
           "the source has rows in unlogged tables, which no standby gets. Add --accept-data-loss to give them up. To keep them, run 'ec2cluster init' there, then ALTER TABLE with SET LOGGED, and 'ec2cluster leave --last' again");
     }
+    otherData = first.isUpgraded(server);
     int timeline =
         end.chooseTimeline(
             first.repository().map(SourceRepository::highestTimeline).orElse(0),
@@ -115,9 +123,10 @@ final class StandbyPromotion {
                     "Keep the source from starting as a primary, by a note in " + source.from())
                 .undo(step -> callOff(signal, step))
                 .action(step -> {
+                  StandbyRewind.end(server);
                   Departure.CATCHING_UP.note(server);
-                  if (first.repository().isPresent()) {
-                    mark(signal, timeline, step);
+                  if (first.archive().isPresent()) {
+                    markProvisionally(signal, timeline, step);
                   }
                 }))
         .step(
@@ -129,7 +138,8 @@ final class StandbyPromotion {
                   verdict =
                       Optional.of(
                           SourceVerdict.require(source, acceptsLoss && first.shutdown().isEmpty()));
-                  if (first.repository().isPresent() != verdict.get().repository().isPresent()) {
+                  if (first.archive().isPresent() != verdict.get().archive().isPresent()
+                      || first.repository().isPresent() != verdict.get().repository().isPresent()) {
                     throw new EnvironmentException(
                         source.from() + " answers only at times: run this again");
                   }
@@ -142,19 +152,42 @@ final class StandbyPromotion {
                         : first.repository().isPresent()
                             ? "Apply all WAL that the source has archived"
                             : "Apply only the WAL that is here, because " + first.doubt())
+                .action(step -> catchUp(source, step)))
+        .step(
+            Step.named("make the mark final")
+                .description("Let a primary of the source stop, if one still runs")
                 .action(step -> {
-                  catchUp(source, step);
                   requested = true;
+                  if (first.archive().isPresent()) {
+                    markFinally(signal, timeline, step);
+                  }
                 }));
   }
 
-  private void mark(StandbySignal signal, int timeline, StepContext step)
+  /** The promotion goes on without it, and tries again once it is done. */
+  private void markFinally(StandbySignal signal, int timeline, StepContext step)
+      throws InterruptedException {
+    try {
+      SourceArchive.mark(
+          server,
+          signal.from(),
+          signal.stanza(),
+          new Mark(own(), timeline, true, otherData).text());
+      marked = true;
+    } catch (EnvironmentException failed) {
+      step.progress(String.valueOf(failed.getMessage()));
+    }
+  }
+
+  private void markProvisionally(StandbySignal signal, int timeline, StepContext step)
       throws InterruptedException {
     tried = true;
     try {
-      SourceRepository.mark(
-          server, signal.from(), signal.stanza(), new Mark(own(), timeline).text());
-      marked = true;
+      SourceArchive.mark(
+          server,
+          signal.from(),
+          signal.stanza(),
+          new Mark(own(), timeline, false, otherData).text());
     } catch (EnvironmentException failed) {
       if (!acceptsLoss) {
         throw new EnvironmentException(
@@ -162,26 +195,23 @@ final class StandbyPromotion {
                 + ". Let this cluster write the mark there (iam/standby.json), or add --accept-data-loss to go on without",
             failed);
       }
-      step.notDone(String.valueOf(failed.getMessage()));
+      step.progress(String.valueOf(failed.getMessage()));
     }
   }
 
   /** Never replaces the mark of another standby. */
   private void markLate(StandbySource source) throws InterruptedException {
-    SourceRepository repository = source.read();
-    String mark = repository.note(Site.REPLACED);
-    if (!repository.identity().equals(server.data().control().systemIdentifier())) {
+    SourceArchive archive = source.archive();
+    String identity = server.data().control().systemIdentifier();
+    boolean upgraded = !archive.identity().equals(identity);
+    if (upgraded && !SourceArchive.hasHad(server, source.from(), identity)) {
       throw new RefusedException(
-          "postgres.standby.from: found the backups of another cluster in "
-              + source.from()
-              + ", expected the source's");
+          "postgres.standby.from: found the backups of another cluster in %s, expected the source's. Correct it, or run 'ec2cluster standby detach --force' if the source is gone for good"
+              .formatted(source.from()));
     }
-    if (mark.isBlank()) {
-      SourceRepository.mark(
-          server,
-          source.from(),
-          repository.stanza(),
-          new Mark(own(), server.data().newestHistory()).text());
+    if (!Mark.isForeign(server, archive.mark())) {
+      Mark mark = new Mark(own(), server.data().newestHistory(), true, upgraded);
+      SourceArchive.mark(server, source.from(), archive.stanza(), mark.text());
     }
     marked = true;
   }
@@ -215,9 +245,8 @@ final class StandbyPromotion {
       step.notDone("the source stays marked: run the same command again");
       return;
     }
-    if (tried
-        && Mark.isOwn(server, SourceRepository.read(server, signal.from()).note(Site.REPLACED))) {
-      SourceRepository.mark(server, signal.from(), signal.stanza(), "");
+    if (tried && Mark.isOwn(server, SourceArchive.read(server, signal.from()).mark())) {
+      SourceArchive.mark(server, signal.from(), signal.stanza(), "");
     }
     Departure.end(server);
     end.init();

@@ -15,7 +15,9 @@ import io.ec2cluster.postgres.StandbyStartOptions;
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.backup.RestoredCopyIsolation;
+import io.ec2cluster.postgres.internal.backup.SourceArchive;
 import io.ec2cluster.postgres.internal.backup.SourceRepository;
+import io.ec2cluster.postgres.internal.backup.TimelineNote;
 import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.data.Rewind;
@@ -104,7 +106,8 @@ final class StandbyStart {
   Plan plan() throws InterruptedException {
     new PgBackRest(server).require();
     var _ = reset.require();
-    SourceRepository repository = source.read();
+    SourceRepository repository = readSource();
+    requireNotUpgradedPastStandby();
     repository.requireSameVersion();
     requireSource(repository);
     Plan.Builder plan = Plan.builder();
@@ -136,13 +139,40 @@ final class StandbyStart {
             Step.named("start the standby")
                 .description("Start and publish this node as 'init' does")
                 .action(step -> {
+                  TimelineNote.admit(server, repository.history().timeline());
                   RoleReset.init(engine, context);
+                  StandbyRewind.end(server);
                   context.conclude(() ->
                       Optional.of(
                           "%s is a read-only standby of %s, with that cluster's users and passwords. 'ec2cluster status' shows its lag"
                               .formatted(context.names().primary(), source.from())));
                 }))
         .build();
+  }
+
+  private SourceRepository readSource() throws InterruptedException {
+    if (StandbySignal.find(server)
+        .filter(signal -> signal.from().equals(source.from()))
+        .isEmpty()) {
+      return source.read();
+    }
+    return source
+        .readUnlessUpgraded()
+        .orElseThrow(() ->
+            new RefusedException(
+                Departure.find(server)
+                    .map(Departure::unfinished)
+                    .orElseGet(() -> StandbyLag.upgradedSource(source))));
+  }
+
+  private void requireNotUpgradedPastStandby() throws InterruptedException {
+    if (isEmpty() || StandbySignal.find(server).isPresent()) {
+      return;
+    }
+    String mark = SourceRepository.Past.find(server).map(SourceRepository.Past::mark).orElse("");
+    if (Mark.parse(mark).filter(Mark::otherData).isPresent()) {
+      throw new RefusedException(Site.replacedBy(mark));
+    }
   }
 
   private void requireSource(SourceRepository repository) throws InterruptedException {
@@ -153,7 +183,7 @@ final class StandbyStart {
               .formatted(
                   source.from(), repository.identity(), server.data().path(), identity.get()));
     }
-    boolean standby = StandbySignal.find(server).isPresent();
+    boolean standby = StandbySignal.find(server).isPresent() || StandbyRewind.isBegun(server);
     Optional<Departure> leaving = Departure.find(server);
     if (leaving.isPresent() && (!standby || leaving.get() == Departure.DETACHING)) {
       throw new RefusedException(leaving.get().unfinished());
@@ -164,7 +194,7 @@ final class StandbyStart {
           "this cluster has replaced %s, which has not been promoted since. Nothing overrides this: run 'ec2cluster standby start' there"
               .formatted(source.from()));
     }
-    if (!mark.isBlank() && !Mark.isOwn(server, mark)) {
+    if (Mark.isForeign(server, mark)) {
       throw new RefusedException(StandbyLag.replacedSource(mark));
     }
     if (!standby) {
@@ -176,6 +206,9 @@ final class StandbyStart {
   private void requireReplaced(SourceRepository repository) throws InterruptedException {
     Optional<SourceRepository.Past> past = SourceRepository.Past.find(server);
     Optional<Mark> mark = past.flatMap(found -> Mark.parse(found.mark()));
+    if (mark.filter(one -> !one.isFinal()).isPresent()) {
+      throw new RefusedException(Site.replacedBy(past.orElseThrow().mark()));
+    }
     if (mark.isPresent() && repository.history().timeline() < mark.get().timeline()) {
       throw new RefusedException(
           "%s has nothing from after the promotion yet: let 'ec2cluster standby promote' finish there, then run this again"
@@ -193,7 +226,7 @@ final class StandbyStart {
 
   private void callOff(SourceRepository repository) throws InterruptedException {
     if (Mark.isOwn(server, repository.note(Site.REPLACED))) {
-      SourceRepository.mark(server, source.from(), repository.stanza(), "");
+      SourceArchive.mark(server, source.from(), repository.stanza(), "");
     }
     Departure.end(server);
   }
@@ -228,7 +261,9 @@ final class StandbyStart {
     if (unmarked) {
       // A node that replaces this one has to become a standby too, and must not restore.
       new PostgresBackups(() -> server)
-          .note(Site.REPLACED, new Mark(source.from(), repository.history().timeline()).text());
+          .note(
+              Site.REPLACED,
+              new Mark(source.from(), repository.history().timeline(), true, false).text());
     }
     StagedDataDirectory.Filling finish =
         data -> {
@@ -244,12 +279,22 @@ final class StandbyStart {
         // Nobody reads a former primary's slots any more, and they would keep the WAL.
         FileAccess.list(server.data().path().resolve("pg_replslot"), "*")
             .forEach(OwnedFiles::deleteTree);
+        forgetAbandoned(repository);
         finish.fill(server.data().path());
         return;
       }
       step.note(obstacle.get());
     }
     repository.install(finish, step);
+  }
+
+  /** The server would aim at such a timeline again. Its files stay in the source's archive. */
+  private void forgetAbandoned(SourceRepository repository) {
+    FileAccess.list(server.data().path().resolve("pg_wal"), "[0-7]" + "[0-9A-F]".repeat(7) + "*")
+        .stream()
+        .filter(file ->
+            repository.hasAbandoned(Integer.parseInt(String.valueOf(file.getFileName()), 0, 8, 16)))
+        .forEach(OwnedFiles::deleteTree);
   }
 
   /** Why the data here cannot be used; empty once it can. */
@@ -285,6 +330,7 @@ final class StandbyStart {
     Role madeFor = server.data().preparedRole();
     if (madeFor == Role.REPLICA
         && control.knownTimeline() >= history.timeline()
+        && !repository.hasAbandoned(control.knownTimeline())
         && StandbySignal.find(server).isPresent()) {
       // A stream is ahead of the archive.
       return Optional.empty();

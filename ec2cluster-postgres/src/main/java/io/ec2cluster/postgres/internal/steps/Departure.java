@@ -36,7 +36,7 @@ public enum Departure {
   /** What to tell who finds it noted. */
   public String unfinished() {
     return this == UNMARKED
-        ? "the source has no mark yet, so it could start and take writes too: run 'ec2cluster standby promote' again once its repository can be written. If it is gone for good, run 'ec2cluster standby detach --force'"
+        ? "the source has no final mark yet, so it could start and take writes too: run 'ec2cluster standby promote' again once its repository can be written. If it is gone for good, run 'ec2cluster standby detach --force'"
         : "'ec2cluster standby %s' is not finished: run it again"
             .formatted(this == DETACHING ? "detach" : "promote");
   }

@@ -2,14 +2,16 @@ package io.ec2cluster.postgres.internal.steps;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.net.HostAndPort;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.threads.Parallel;
 import io.ec2cluster.postgres.PostgresSettings;
-import io.ec2cluster.postgres.internal.backup.PgBackRest;
+import io.ec2cluster.postgres.internal.backup.SourceArchive;
 import io.ec2cluster.postgres.internal.backup.SourceRepository;
+import io.ec2cluster.postgres.internal.backup.TimelineNote;
 import io.ec2cluster.postgres.internal.format.Conninfo;
 import io.ec2cluster.postgres.internal.format.ControlFile;
 import io.ec2cluster.postgres.internal.format.RecoverySettings;
@@ -81,6 +83,28 @@ public record StandbySource(Server server, PostgresSettings.Standby settings) {
     return SourceRepository.read(server, from());
   }
 
+  /** The same, but empty if the source's data is no longer this node's. */
+  public Optional<SourceRepository> readUnlessUpgraded() throws InterruptedException {
+    String own = server.data().control().systemIdentifier();
+    try {
+      return Optional.of(read()).filter(repository -> repository.identity().equals(own));
+    } catch (RefusedException withoutBackup) {
+      if (archive().identity().equals(own)) {
+        throw withoutBackup;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** The backups and the WAL of this node's data, even if the source has upgraded that since. */
+  public SourceRepository readForData() throws InterruptedException {
+    return SourceRepository.readFor(server, from(), server.data().control().systemIdentifier());
+  }
+
+  public SourceArchive archive() throws InterruptedException {
+    return SourceArchive.read(server, from());
+  }
+
   /** The hosts of {@code stream}. */
   public List<Member> members() {
     return settings.stream().stream()
@@ -112,7 +136,7 @@ public record StandbySource(Server server, PostgresSettings.Standby settings) {
         "recovery_min_apply_delay",
         leaving.isPresent() ? "0" : Long.toString(settings.delay().toMillis()));
     boolean fed = leaving.isEmpty() || leaving.get() == Departure.CATCHING_UP;
-    values.put("restore_command", fed ? new PgBackRest(server).sourceCommand(signal.stanza()) : "");
+    values.put("restore_command", fed ? TimelineNote.restoreCommand(server, signal.stanza()) : "");
     values.put("primary_conninfo", fed && !members().isEmpty() ? conninfo().text() : "");
     // Without a slot the source keeps nothing for a standby that is away. Its archive does.
     values.put("primary_slot_name", "");
