@@ -115,9 +115,10 @@ public interface EngineModule {
 
   /**
    * What {@code config check} warns of: settings that are valid, but weaken what the cluster
-   * promises. Reads nothing. None by default.
+   * promises. Asks no server, and reads only files that hold further settings. None by default.
    *
    * @param own this engine's settings, as the record type that {@link #settings()} declares
+   * @throws io.ec2cluster.UsageException if such a file is missing or wrong
    */
   default List<String> warnings(ClusterSettings cluster, Record own) {
     return List.of();

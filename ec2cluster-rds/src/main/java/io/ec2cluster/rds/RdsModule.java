@@ -16,6 +16,7 @@ import io.ec2cluster.rds.internal.commands.RunCommand;
 import io.ec2cluster.rds.internal.commands.ScheduleCommand;
 import io.ec2cluster.rds.internal.commands.StatusCommand;
 import io.ec2cluster.rds.internal.demo.RdsDemo;
+import io.ec2cluster.rds.internal.fleet.ConfiguredClusters;
 import io.ec2cluster.rds.internal.settings.RdsSettings;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineModule;
@@ -56,14 +57,13 @@ public final class RdsModule implements EngineModule {
 
   @Override
   public List<String> warnings(ClusterSettings cluster, Record own) {
-    return ((RdsSettings) own)
-        .clusters().entrySet().stream()
-            .filter(entry -> !entry.getValue().maxLag().isZero())
-            .filter(entry -> entry.getValue().maxLag().compareTo(IDLE_LAG) <= 0)
-            .map(entry ->
-                "rds.clusters.%s.max-lag: with PostgreSQL, set more than 5m. Its replicas report that lag while the master is idle, and would count as lagging"
-                    .formatted(entry.getKey()))
-            .toList();
+    return ConfiguredClusters.of((RdsSettings) own, Optional.empty()).byName().entrySet().stream()
+        .filter(entry -> !entry.getValue().maxLag().isZero())
+        .filter(entry -> entry.getValue().maxLag().compareTo(IDLE_LAG) <= 0)
+        .map(entry ->
+            "rds.clusters.%s.max-lag: with PostgreSQL, set more than 5m. Its replicas report that lag while the master is idle, and would count as lagging"
+                .formatted(entry.getKey()))
+        .toList();
   }
 
   @Override

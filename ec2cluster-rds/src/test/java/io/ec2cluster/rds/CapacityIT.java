@@ -82,6 +82,23 @@ class CapacityIT {
     assertThat(fixture().rds().calls("ModifyDBInstance")).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "InvalidVPCNetworkStateFault, true",
+    "InvalidParameterCombination, true",
+    "InvalidSubnet, true",
+    "StorageTypeNotSupported, true",
+    "InstanceQuotaExceeded, false"
+  })
+  void everyRefusalOfAPlacementLeadsToTheNext(String code, boolean ofPlacement) {
+    open(RANGE).account().refusing("a", LARGE, code).refusing("b", LARGE, code);
+    serving("m-r1", LARGE, 85);
+
+    pass();
+
+    assertThat(replicas()).hasSize(ofPlacement ? 2 : 1);
+  }
+
   @Test
   void listedIdOfAnotherZoneStandsIn() {
     open("autoscale: {cpu: 60}, replicas: [{id: s1, zone: a}, {id: s2, zone: b}, {id: s3, zone: b}, {id: s4, zone: a}]")

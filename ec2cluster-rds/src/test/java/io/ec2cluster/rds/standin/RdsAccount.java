@@ -27,7 +27,10 @@ public final class RdsAccount {
   private final List<String> deleted = new ArrayList<>();
   private final Map<String, String> fates = new TreeMap<>();
   private final List<Integer> readersLeft = new ArrayList<>();
-  private final Set<String> full = new TreeSet<>();
+
+  /** The error's code, by zone and class. */
+  private final Map<String, String> full = new TreeMap<>();
+
   private final Set<String> notOffered = new TreeSet<>();
   private int pageLimit = 100;
   private Consumer<String> onDeletion = id -> {};
@@ -87,7 +90,12 @@ public final class RdsAccount {
 
   /** Creations of this class in this zone are refused from now on. */
   public synchronized RdsAccount withoutCapacity(String zone, String instanceClass) {
-    full.add(zone + " " + instanceClass);
+    return refusing(zone, instanceClass, "InsufficientDBInstanceCapacity");
+  }
+
+  /** The same with another error. */
+  public synchronized RdsAccount refusing(String zone, String instanceClass, String code) {
+    full.put(zone + " " + instanceClass, code);
     return this;
   }
 
@@ -159,8 +167,9 @@ public final class RdsAccount {
     }
     String instanceClass =
         instance.instanceClass().isEmpty() ? source.instanceClass() : instance.instanceClass();
-    if (full.contains(instance.asked().get("AvailabilityZone") + " " + instanceClass)) {
-      throw new RdsError(400, "InsufficientDBInstanceCapacity", "No capacity in this zone");
+    String refusal = full.get(instance.asked().get("AvailabilityZone") + " " + instanceClass);
+    if (refusal != null) {
+      throw new RdsError(400, refusal, "No capacity in this zone");
     }
     begin(
         instance

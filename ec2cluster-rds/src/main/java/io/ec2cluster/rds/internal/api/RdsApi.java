@@ -8,6 +8,7 @@ import io.ec2cluster.internal.cloud.aws.AwsService;
 import io.ec2cluster.rds.internal.settings.MasterSettings;
 import io.ec2cluster.rds.internal.settings.ReplicaSettings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +22,6 @@ import software.amazon.awssdk.services.rds.RdsClient;
 import software.amazon.awssdk.services.rds.model.DescribeDbInstancesResponse;
 import software.amazon.awssdk.services.rds.model.Event;
 import software.amazon.awssdk.services.rds.model.Filter;
-import software.amazon.awssdk.services.rds.model.InsufficientDbInstanceCapacityException;
 import software.amazon.awssdk.services.rds.model.RdsException;
 import software.amazon.awssdk.services.rds.model.SourceType;
 
@@ -140,8 +140,8 @@ public final class RdsApi {
   /**
    * Creates a replica that is reached like its source, unless it names security groups.
    *
-   * @param placements the replica in several zones or classes, of which the first with capacity is
-   *     taken
+   * @param placements the replica in several zones or classes, of which the first that RDS accepts
+   *     is taken. If it accepts none, the error is that of the first
    */
   public RequestOutcome create(
       List<ReplicaSettings> placements, DbInstance source, Map<String, String> marks) {
@@ -149,17 +149,20 @@ public final class RdsApi {
         "create the replica " + placements.getFirst().id(),
         "rds:CreateDBInstanceReadReplica",
         rds -> {
+          List<RdsException> refusals = new ArrayList<>();
           for (ReplicaSettings replica : placements) {
             try {
               rds.createDBInstanceReadReplica(
                   RdsRequests.create(replica, source, allTags(replica.tags(), marks)));
               return;
-            } catch (InsufficientDbInstanceCapacityException full) {
-              if (replica.equals(placements.getLast())) {
-                throw full;
+            } catch (RdsException refused) {
+              if (!RequestOutcome.dependsOnPlacement(refused)) {
+                throw refused;
               }
+              refusals.add(refused);
             }
           }
+          throw refusals.getFirst();
         });
   }
 

@@ -3,6 +3,7 @@ package io.ec2cluster.rds.internal.api;
 import com.google.common.collect.ImmutableMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.services.rds.model.RdsException;
 
@@ -35,11 +36,33 @@ public enum RequestOutcome {
           "InvalidParameterCombination", NOT_OFFERED,
           "InvalidParameterValue", NOT_OFFERED);
 
+  /**
+   * The errors of a creation that can be due to its zone or class (API reference,
+   * CreateDBInstanceReadReplica). RDS reports a lack of capacity by several of them.
+   */
+  private static final Set<String> OF_PLACEMENT =
+      Set.of(
+          "InsufficientDBInstanceCapacity",
+          "InvalidVPCNetworkState",
+          "InvalidSubnet",
+          "DBSubnetGroupDoesNotCoverEnoughAZs",
+          "NetworkTypeNotSupported",
+          "StorageTypeNotSupported",
+          "ProvisionedIopsNotAvailableInAZ");
+
   /** The outcome that an error of the service means. */
   public static RequestOutcome of(RdsException refused) {
+    return BY_CODE.getOrDefault(code(refused), FAILED);
+  }
+
+  /** Whether RDS may accept the same replica in another zone or class. */
+  static boolean dependsOnPlacement(RdsException refused) {
+    return of(refused) == NOT_OFFERED || OF_PLACEMENT.contains(code(refused));
+  }
+
+  private static String code(RdsException refused) {
     String code =
         Optional.ofNullable(refused.awsErrorDetails()).map(AwsErrorDetails::errorCode).orElse("");
-    String plain = code.endsWith(FAULT) ? code.substring(0, code.length() - FAULT.length()) : code;
-    return BY_CODE.getOrDefault(plain, FAILED);
+    return code.endsWith(FAULT) ? code.substring(0, code.length() - FAULT.length()) : code;
   }
 }
