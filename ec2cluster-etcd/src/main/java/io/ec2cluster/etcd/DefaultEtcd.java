@@ -51,6 +51,7 @@ record DefaultEtcd(Ec2Cluster cluster, boolean dry) implements Etcd {
         file.plainAcrossRegions(),
         file.auth(),
         file.snapshots(),
+        file.localSnapshots(),
         code.snapshotTool.or(file::snapshotTool),
         file.size(),
         file.zone(),

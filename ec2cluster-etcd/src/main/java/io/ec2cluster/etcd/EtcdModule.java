@@ -82,7 +82,11 @@ public final class EtcdModule implements EngineModule {
             CertificateOperations.overriddenBy("etcd.tls", settings.tls().isPresent(), cluster));
     if (settings.snapshots().isEmpty()) {
       warnings.add(
-          "etcd.snapshots: none are taken, so deleted keys and lost disks cannot be restored. Set etcd.snapshots.to");
+          "etcd.snapshots: %s cannot be restored. Set etcd.snapshots.to"
+              .formatted(
+                  settings.localSnapshots()
+                      ? "they stay on the leader's node, so lost disks"
+                      : "none are taken, so deleted keys and lost disks"));
     }
     return warnings;
   }

@@ -18,6 +18,34 @@ class SnapshotHealthIT {
   private static final String A = "127.75.0.41";
 
   @Test
+  void withoutAPlaceTheLeaderKeepsSnapshotsAndStatusWarns(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    try (NodeFixture fixture = new NodeFixture(directory, "size: 1")) {
+      fixture.run("i-1", A);
+      fixture.awaitMembers(Map.of("i-1", A));
+
+      fixture.await("one is kept", () -> fixture.logText("i-1").contains("kept snapshot"));
+
+      NodeFixture.Output status = fixture.ask("status", "i-1", A);
+      assertThat(status.exitCode()).isZero();
+      assertThat(status.json()).contains("backup-gap", "set etcd.snapshots.to");
+    }
+  }
+
+  @Test
+  void withoutTheToolAClusterStillStartsAndStatusSaysThatItHasNoSnapshots(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    try (NodeFixture fixture = new NodeFixture(directory, "size: 1\n  snapshot-tool: /missing")) {
+      fixture.run("i-1", A);
+      fixture.awaitMembers(Map.of("i-1", A));
+
+      fixture.await("one fails", () -> fixture.logText("i-1").contains("no snapshot was kept"));
+
+      assertThat(fixture.ask("status", "i-1", A).json()).contains("degraded", "/missing");
+    }
+  }
+
+  @Test
   void statusAndDoctorShowFailingSnapshotsUntilOneSucceeds(@TempDir Path directory)
       throws IOException, InterruptedException {
     Path obstacle = Files.createFile(directory.resolve("backup"));

@@ -6,6 +6,7 @@ import com.google.common.primitives.Bytes;
 import io.ec2cluster.etcd.internal.api.ClusterMember;
 import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.api.EtcdRefusal;
+import io.ec2cluster.etcd.internal.cluster.DatabaseSpace;
 import io.ec2cluster.host.OwnedFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -200,6 +201,48 @@ class UpkeepIT {
                     && fixture.api(address).status().databaseSize() < 1_000_000);
       }
       assertThat(logs(fixture)).doesNotContain("NOSPACE", "dropping the history");
+    }
+  }
+
+  @Test
+  void historyGoesBeforeItStopsTheWritesAndNoMemberIsDefragmented(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    try (NodeFixture fixture = new NodeFixture(directory, "size: 1" + QUOTA)) {
+      found(fixture, Map.of("i-1", A));
+      while (DatabaseSpace.of(fixture.api(A)).percentInUse() < 71) {
+        fixture.api(A).put("key", "x".repeat(20_000));
+        Thread.sleep(20);
+      }
+
+      fixture.await(
+          "the older half is dropped",
+          () ->
+              writes(fixture, "small", 1) && DatabaseSpace.of(fixture.api(A)).percentInUse() < 60);
+
+      assertThat(fixture.api(A).get("key")).isPresent();
+      assertThat(fixture.logText("i-1")).doesNotContain("NOSPACE", "defragmenting i-1");
+    }
+  }
+
+  @Test
+  void aFileThatIsFarFromItsQuotaIsNotDefragmented(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    try (NodeFixture fixture = new NodeFixture(directory, "size: 3")) {
+      found(fixture, NODES);
+      for (int i = 0; i < 70; i++) {
+        fixture.api(A).put("key", "x".repeat(1 << 20));
+      }
+      fixture.api(A).store().compact(fixture.api(A).store().revision());
+      fixture.await(
+          "the file is mostly free",
+          () -> writes(fixture, "small", 1) && DatabaseSpace.of(fixture.api(A)).inUse() < 5 << 20);
+
+      // The leader looks every 10 s.
+      Thread.sleep(25_000);
+
+      assertThat(fixture.api(A).status().databaseSize()).isGreaterThan(64 << 20);
+      assertThat(NODES.keySet())
+          .noneMatch(node -> fixture.logText(node).contains("defragmenting i-"));
     }
   }
 

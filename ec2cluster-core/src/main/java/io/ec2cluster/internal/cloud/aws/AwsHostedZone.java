@@ -101,7 +101,17 @@ public final class AwsHostedZone implements HostedZone {
    */
   public static AwsHostedZone named(
       Route53Client client, DnsName name, Optional<Boolean> privateZone, AwsRetry retry) {
-    String id = new Route53ZoneSearch(client, retry).idOf(name, privateZone);
+    return named(client, name, privateZone, Optional.empty(), retry);
+  }
+
+  /** The same, where an id chooses among several zones of the name, if it is that of one. */
+  public static AwsHostedZone named(
+      Route53Client client,
+      DnsName name,
+      Optional<Boolean> privateZone,
+      Optional<String> preferredId,
+      AwsRetry retry) {
+    String id = new Route53ZoneSearch(client, retry).idOf(name, privateZone, preferredId);
     return new AwsHostedZone(client, id, Optional.of(name), retry);
   }
 

@@ -29,8 +29,13 @@ final class Route53ZoneSearch {
     this.retry = retry;
   }
 
-  String idOf(DnsName name, Optional<Boolean> privateZone) {
+  String idOf(DnsName name, Optional<Boolean> privateZone, Optional<String> preferredId) {
     List<HostedZone> ofName = zonesOf(name);
+    for (HostedZone zone : ofName) {
+      if (preferredId.filter(List.of(id(zone), "/hostedzone/" + id(zone))::contains).isPresent()) {
+        return id(zone);
+      }
+    }
     List<HostedZone> wanted =
         ofName.stream()
             .filter(zone -> privateZone.map(wish -> wish == isPrivate(zone)).orElse(true))

@@ -14,7 +14,6 @@ import java.util.Map;
 public record DatabaseSpace(long size, long inUse, long quota) {
   private static final long WARNING_PERCENT = 80;
   private static final long MIB = 1 << 20;
-  private static final long WORTH_A_PAUSE = 64 * MIB;
 
   /** Asks a member. Only 3.6 has the quota in its status; all versions have it as a metric. */
   public static DatabaseSpace of(EtcdApi member) throws InterruptedException {
@@ -42,9 +41,9 @@ public record DatabaseSpace(long size, long inUse, long quota) {
     return isNearlyFull() && size - inUse >= quota / 10;
   }
 
-  /** Whether it would at least halve a file that is not small. */
-  public boolean isMostlyFree() {
-    return size - inUse >= Math.max(inUse, WORTH_A_PAUSE);
+  /** How much of the quota keys and history take; 0 without a quota. */
+  public long percentInUse() {
+    return quota > 0 ? inUse * 100 / quota : 0;
   }
 
   /** The sizes, for users. */

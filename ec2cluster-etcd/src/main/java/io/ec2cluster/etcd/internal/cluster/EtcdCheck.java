@@ -15,6 +15,7 @@ public enum EtcdCheck {
   REFUSES(HealthCheck.LOGIN_REFUSED, "check etcd.auth and the certificates"),
   ALARM(HealthCheck.WRITES_REFUSED, "remove the cause of etcd's alarm"),
   SNAPSHOTS(HealthCheck.BACKUP_FAILED, "run 'ec2cluster doctor etcd' on the leader"),
+  LOCAL_SNAPSHOTS(HealthCheck.BACKUP_GAP, "set etcd.snapshots.to to a bucket"),
   CERTIFICATE(HealthCheck.CERTIFICATE_INVALID, "run 'ec2cluster etcd certificates renew' there"),
   RECORDS(HealthCheck.DNS_OUTDATED, "run 'ec2cluster doctor etcd' on the leader"),
   SETTINGS_REFUSED(HealthCheck.CONFIG_CONFLICT, "correct them with 'ec2cluster config apply'"),

@@ -71,7 +71,7 @@ public final class EtcdInspections {
             factory::memberClients,
             "metadata and certificates",
             clients -> () -> quota(clients.api())));
-    if (settings.snapshots().isPresent()) {
+    if (settings.snapshots().isPresent() || settings.localSnapshots()) {
       all.add(
           Inspection.of(
               "scheduled snapshots",
@@ -126,7 +126,7 @@ public final class EtcdInspections {
         });
   }
 
-  /** Without scheduled snapshots, only {@code snapshot} and {@code restore} need it. */
+  /** {@code etcd run} starts without it, unless the configuration names a place for snapshots. */
   private Finding tool() throws InterruptedException {
     try {
       return Finding.ok(new SnapshotFactory(context).usableTool().program().toString());
@@ -237,7 +237,7 @@ public final class EtcdInspections {
 
   private Finding zone() {
     List<String> messages = new ArrayList<>();
-    factory.records().ifPresent(records -> records.check(messages::add));
+    factory.records().ifPresent(records -> records.require(messages::add));
     return messages.isEmpty()
         ? Finding.ok(settings.zone().orElseThrow() + " can be read")
         : Finding.problem(

@@ -1,12 +1,14 @@
 package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.Ec2ClusterException;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Outcome;
 import io.ec2cluster.Time;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.etcd.internal.arguments.ConfigFollower;
 import io.ec2cluster.etcd.internal.arguments.MemberArguments;
+import io.ec2cluster.etcd.internal.cluster.FoundingRecord;
 import io.ec2cluster.etcd.internal.node.GradualUpgrade;
 import io.ec2cluster.etcd.internal.node.LearnerPromotion;
 import io.ec2cluster.etcd.internal.node.LeaveRequest;
@@ -126,7 +128,9 @@ public final class RunCommand {
     MemberFoundingStore founding = new MemberFoundingStore(factory, reporter);
     Node node = factory.node(server, founding, history);
     Optional<DnsRecords> records = factory.records();
-    records.ifPresent(found -> found.check(reporter));
+    if (records.isPresent()) {
+      records.get().check(() -> clusterExists(node), reporter);
+    }
     Optional<SnapshotSchedule> snapshots = SnapshotSchedule.find(context, factory);
     ProcessLock lock = factory.lock();
     try (lock) {
@@ -178,6 +182,16 @@ public final class RunCommand {
       } finally {
         metrics.ifPresent(CheckMetrics::close);
       }
+    }
+  }
+
+  /** Data that cannot be read is data, and a record that cannot be read may be there. */
+  private static boolean clusterExists(Node node) throws InterruptedException {
+    try {
+      return node.data().identity().isPresent()
+          || node.foundingStore().read().filter(FoundingRecord::isFormed).isPresent();
+    } catch (EnvironmentException unknown) {
+      return true;
     }
   }
 

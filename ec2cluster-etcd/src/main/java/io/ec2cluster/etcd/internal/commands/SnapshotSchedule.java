@@ -4,8 +4,10 @@ import com.google.common.collect.Comparators;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.InterruptedOperationException;
 import io.ec2cluster.Time;
+import io.ec2cluster.etcd.internal.api.EtcdApi;
 import io.ec2cluster.etcd.internal.api.EtcdSilence;
 import io.ec2cluster.etcd.internal.node.NodeFactory;
+import io.ec2cluster.etcd.internal.settings.MemberAccess;
 import io.ec2cluster.etcd.internal.settings.Regions;
 import io.ec2cluster.etcd.internal.settings.SnapshotFactory;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotAddress;
@@ -14,11 +16,13 @@ import io.ec2cluster.etcd.internal.snapshot.SnapshotPlace;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotSettings;
 import io.ec2cluster.internal.os.snapshots.SnapshotStore;
 import io.ec2cluster.spi.OperationContext;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,43 +32,63 @@ import org.slf4j.LoggerFactory;
  * continues where the previous one ended. For use by one thread.
  *
  * @param clientUrl the client URL of this node's etcd
+ * @param unasked whether the configuration names no place, so that nobody has planned room for them
+ * @param taker throws if there is no program to check snapshots with
  */
 record SnapshotSchedule(
     SnapshotSeries series,
     String clientUrl,
     SnapshotSettings settings,
     SnapshotPlace place,
-    SnapshotTaker taker,
+    boolean unasked,
+    EtcdApi member,
+    Supplier<SnapshotTaker> taker,
     Time time,
     Consumer<String> reporter) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
   private static final Duration LEADER_CHECK_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
+  /** The snapshot, its trial restore and the kept copy. */
+  private static final int COPIES = 3;
+
+  private static final long RESERVE = 512L << 20;
+
   /**
-   * The schedule, if the settings ask for snapshots.
+   * The schedule, unless the settings turn snapshots off.
    *
-   * @throws io.ec2cluster.UsageException if there is no program to check them with
+   * @throws io.ec2cluster.UsageException if they name a place, and there is no program to check
+   *     snapshots with. Without a place, {@code etcd status} reports that
    */
   static Optional<SnapshotSchedule> find(OperationContext context, NodeFactory factory) {
+    Optional<SnapshotSettings> asked = factory.settings().snapshots();
+    if (asked.isEmpty() && !factory.settings().localSnapshots()) {
+      return Optional.empty();
+    }
     SnapshotFactory parts = new SnapshotFactory(context);
-    return factory
-        .settings()
-        .snapshots()
-        .map(settings ->
-            new SnapshotSchedule(
-                new SnapshotSeries(
-                    factory.cluster(), new Regions(context, factory.settings()).coordinationId()),
-                factory.group().self().clientUrl(),
-                settings,
-                parts.place(SnapshotAddress.in(settings.to(), "all")),
-                new SnapshotTaker(
-                    factory.memberClients(),
-                    parts.tool(),
-                    context.time(),
-                    factory.nodeFile("snapshot-scheduled")),
-                context.time(),
-                message -> context.progress().progress(message)));
+    MemberAccess.Clients clients = factory.memberClients();
+    Supplier<SnapshotTaker> taker =
+        () ->
+            new SnapshotTaker(
+                clients, parts.tool(), context.time(), factory.nodeFile("snapshot-scheduled"));
+    if (asked.isPresent()) {
+      var _ = parts.tool();
+    }
+    SnapshotSettings settings =
+        asked.orElseGet(() -> SnapshotSettings.local(factory.nodeFile("snapshots")));
+    String clientUrl = factory.group().self().clientUrl();
+    return Optional.of(
+        new SnapshotSchedule(
+            new SnapshotSeries(
+                factory.cluster(), new Regions(context, factory.settings()).coordinationId()),
+            clientUrl,
+            settings,
+            parts.place(SnapshotAddress.in(settings.to(), "all")),
+            asked.isEmpty(),
+            clients.api().at(clientUrl),
+            taker,
+            context.time(),
+            message -> context.progress().progress(message)));
   }
 
   /** Runs until it is interrupted. */
@@ -106,7 +130,7 @@ record SnapshotSchedule(
   private void publish(Optional<String> failure) throws InterruptedException {
     try {
       if (failure.isEmpty() || (!Thread.currentThread().isInterrupted() && leads())) {
-        new SnapshotHealth(taker.clients().api().at(clientUrl)).report(failure);
+        new SnapshotHealth(member).report(failure);
       }
     } catch (EnvironmentException unwritten) {
       LOG.debug("the next round publishes the state of the snapshots", unwritten);
@@ -127,14 +151,19 @@ record SnapshotSchedule(
     if (left.isPresent()) {
       return left.get();
     }
-    taker.take(
-        clientUrl,
-        (file, facts) -> {
-          SnapshotName name = new SnapshotName(cluster, facts.time(), facts.revision());
-          place.keep(name.toString(), file, facts);
-          reporter.accept(
-              "kept snapshot %s in %s: %d bytes".formatted(name, settings.to(), facts.size()));
-        });
+    if (unasked) {
+      requireRoom();
+    }
+    taker
+        .get()
+        .take(
+            clientUrl,
+            (file, facts) -> {
+              SnapshotName name = new SnapshotName(cluster, facts.time(), facts.revision());
+              place.keep(name.toString(), file, facts);
+              reporter.accept(
+                  "kept snapshot %s in %s: %d bytes".formatted(name, settings.to(), facts.size()));
+            });
     series
         .rival(names)
         .ifPresent(mark ->
@@ -145,10 +174,21 @@ record SnapshotSchedule(
     return settings.every();
   }
 
+  /** The state directory may share its disk with etcd's data, which must not run out of room. */
+  private void requireRoom() throws InterruptedException {
+    long needed = COPIES * member.status().databaseSize() + RESERVE;
+    long free = Path.of(settings.to()).resolveSibling("").toFile().getUsableSpace();
+    if (free < needed) {
+      throw new EnvironmentException(
+          "the disk of %s has %d MiB free, expected %d: make room, or set etcd.snapshots.to"
+              .formatted(settings.to(), free >> 20, needed >> 20));
+    }
+  }
+
   /** A member that does not answer is no leader. The agent takes care of it. */
   private boolean leads() throws InterruptedException {
     try {
-      return taker.clients().api().at(clientUrl).status().leads();
+      return member.status().leads();
     } catch (EtcdSilence silent) {
       LOG.debug("taken for one that does not lead", silent);
       return false;

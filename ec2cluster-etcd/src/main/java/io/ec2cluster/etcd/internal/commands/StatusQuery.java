@@ -221,12 +221,7 @@ public final class StatusQuery {
       throws InterruptedException {
     List<String> nodes = rows.stream().filter(Row::inGroup).map(Row::name).toList();
     findings.addAll(new DataHealth(member).findings());
-    if (sources.factory().settings().snapshots().isPresent()) {
-      new SnapshotHealth(member)
-          .problem()
-          .map(EtcdCheck.SNAPSHOTS::saying)
-          .ifPresent(findings::add);
-    }
+    new SnapshotHealth(member).finding(sources.factory().settings()).ifPresent(findings::add);
     if (new ClusterCertificate(sources.context()).isWanted()) {
       CertificateRenewal.problems(member, nodes)
           .forEach(problem -> findings.add(EtcdCheck.CERTIFICATE.saying(problem)));

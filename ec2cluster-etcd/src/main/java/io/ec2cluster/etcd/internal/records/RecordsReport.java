@@ -1,6 +1,7 @@
 package io.ec2cluster.etcd.internal.records;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.RecordSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ public record RecordsReport(String name, State state, List<String> sets, List<St
     try {
       List<RecordSet> listed = zone.get().list(names.top());
       return of(name, ZoneDiff.of(names, owner, published.get(), listed, ""), listed);
-    } catch (EnvironmentException unread) {
+    } catch (EnvironmentException | UsageException unread) {
       return new RecordsReport(
           name,
           State.UNKNOWN,

@@ -62,6 +62,7 @@ public final class RecordsZone implements Supplier<HostedZone> {
         aws.clients().route53(),
         name,
         context.settings().dns().privateZone(),
+        context.settings().dns().zoneId(),
         new AwsRetry(context.time(), context.random(), RETRY_DEADLINE));
   }
 

@@ -1,5 +1,7 @@
 package io.ec2cluster.etcd.internal.settings;
 
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.dns.DnsName;
 import io.ec2cluster.etcd.internal.records.Publication;
@@ -9,6 +11,7 @@ import io.ec2cluster.etcd.internal.records.RecordNames;
 import io.ec2cluster.etcd.internal.records.RecordsOwner;
 import io.ec2cluster.etcd.internal.records.RecordsReport;
 import io.ec2cluster.etcd.internal.records.RecordsZone;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.spi.OperationContext;
 import java.util.List;
 import java.util.Optional;
@@ -46,10 +49,25 @@ public final class DnsRecords {
   }
 
   /**
-   * Finds a wrong zone before anything runs. If the zone just does not answer, that is only
-   * reported.
+   * Finds a wrong zone or a missing permission before a cluster is founded. Any other problem, and
+   * every problem of an existing cluster, is only reported, because etcd needs no records.
+   *
+   * @param exists whether the cluster is known to exist; asked only if there is a problem
    */
-  public void check(Consumer<String> reporter) {
+  public void check(Interruptible<Boolean> exists, Consumer<String> reporter)
+      throws InterruptedException {
+    try {
+      require(reporter);
+    } catch (UsageException | EnvironmentException wrong) {
+      if (!exists.get()) {
+        throw wrong;
+      }
+      reporter.accept("the records cannot be kept, going on: " + wrong.getMessage());
+    }
+  }
+
+  /** Throws for a wrong zone or a missing permission. A zone that does not answer is reported. */
+  public void require(Consumer<String> reporter) {
     zone.check(names)
         .ifPresent(why -> reporter.accept("the records' zone does not answer, going on: " + why));
   }

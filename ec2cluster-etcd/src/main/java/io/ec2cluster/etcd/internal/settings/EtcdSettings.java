@@ -42,6 +42,10 @@ public record EtcdSettings(
         boolean plainAcrossRegions,
     @Setting("the user of etcd, where the cluster asks for one") Optional<Auth> auth,
     @Setting("scheduled snapshots") Optional<SnapshotSettings> snapshots,
+    @Setting(
+            value = "without snapshots: whether the leader's node keeps two in state-dir",
+            defaultValue = "true")
+        boolean localSnapshots,
     @Setting("etcdutl, or etcdctl of 3.4 and 3.5; default: beside binary")
         Optional<Path> snapshotTool,
     @Setting("how many members the group is to have; default: as many as group: members lists")

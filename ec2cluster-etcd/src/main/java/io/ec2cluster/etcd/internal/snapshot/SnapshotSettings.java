@@ -2,6 +2,7 @@ package io.ec2cluster.etcd.internal.snapshot;
 
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.internal.settings.SettingProblems;
+import java.nio.file.Path;
 import java.time.Duration;
 
 /** The section {@code etcd: snapshots}. */
@@ -21,5 +22,10 @@ public record SnapshotSettings(
       found.add("to", "found '%s', expected s3://BUCKET/PREFIX or a directory".formatted(to));
     }
     found.throwIfAny();
+  }
+
+  /** The schedule of a node whose configuration names no place. */
+  public static SnapshotSettings local(Path folder) {
+    return new SnapshotSettings(Duration.ofMinutes(30), folder.toString(), 2);
   }
 }

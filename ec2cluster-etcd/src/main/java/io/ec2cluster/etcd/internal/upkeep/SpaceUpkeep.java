@@ -12,10 +12,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Defragments one member at a time, and ends the alarm for space. For use by one thread. */
+/**
+ * Drops history and defragments one member at a time, both only near the quota, and ends the alarm
+ * for space. For use by one thread.
+ */
 final class SpaceUpkeep {
   /** After a failure, such as a full disk, the next member would probably fail too. */
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMinutes(10);
@@ -26,12 +30,13 @@ final class SpaceUpkeep {
   private final Consumer<String> reporter;
   private final AgentActions history;
   private final Map<EtcdId, String> defragmentedAfter = new HashMap<>();
+  private final EarlyCompaction early = new EarlyCompaction();
   private long resumes;
 
   /**
    * Does nothing yet.
    *
-   * @param mayCompact whether the history may be dropped to end an alarm
+   * @param mayCompact whether the history may be dropped to make room
    */
   SpaceUpkeep(
       LeaderTurn turn,
@@ -54,7 +59,7 @@ final class SpaceUpkeep {
         leader.alarms().stream().filter(alarm -> alarm.kind().equals("NOSPACE")).toList();
     if (alarms.isEmpty()) {
       defragmentedAfter.clear();
-      return whileWritable(cluster, voters);
+      return compactEarly(voters) || whileWritable(cluster, voters);
     }
     List<Voter> full = voters.stream().filter(voter -> !voter.space().hasRoom()).toList();
     if (full.isEmpty()) {
@@ -68,18 +73,33 @@ final class SpaceUpkeep {
     return whileFull(cluster, full, voters.getLast());
   }
 
+  private boolean compactEarly(List<Voter> voters) throws InterruptedException {
+    Voter leader = voters.getLast();
+    long percent = voters.stream().mapToLong(voter -> voter.space().percentInUse()).max().orElse(0);
+    OptionalLong kept =
+        mayCompact.getAsBoolean()
+            ? early.next(percent, leader.compactedRevision(), leader.api().store().revision())
+            : OptionalLong.empty();
+    if (kept.isEmpty()) {
+      return false;
+    }
+    String cause = "keys and history take %d %% of the quota".formatted(percent);
+    String result = "the revisions before %d are dropped".formatted(kept.getAsLong());
+    leader.api().store().compact(kept.getAsLong());
+    early.done(percent);
+    reporter.accept(cause + ": " + result);
+    history.addAction("compact", cause, result);
+    return true;
+  }
+
   /** A cluster that cannot serve without a member pauses only to escape its quota. */
   private boolean whileWritable(ClusterView cluster, List<Voter> voters)
       throws InterruptedException {
     Optional<Voter> next =
         voters.stream()
             .filter(this::mayDefragment)
-            .filter(voter -> {
-              boolean spared = cluster.servesWithout(voter.member());
-              return voter.space().needsDefragmentation()
-                  ? spared || cluster.isWhole()
-                  : voter.space().isMostlyFree() && spared && cluster.isWhole();
-            })
+            .filter(voter -> voter.space().needsDefragmentation())
+            .filter(voter -> cluster.servesWithout(voter.member()) || cluster.isWhole())
             .findFirst();
     return next.isPresent()
         && turn.ifUnchanged(

@@ -39,7 +39,7 @@ public final class Upkeep {
    * Does nothing yet.
    *
    * @param node one whose group and lock no other thread uses
-   * @param mayCompact whether the history may be dropped to end an alarm
+   * @param mayCompact whether the history may be dropped to make room
    */
   public Upkeep(Node node, DataComparison comparison, BooleanSupplier mayCompact) {
     this.node = node;

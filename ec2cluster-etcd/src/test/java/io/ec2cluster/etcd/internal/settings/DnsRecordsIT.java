@@ -9,6 +9,7 @@ import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.dns.RecordType;
 import io.ec2cluster.etcd.Eventually;
 import io.ec2cluster.etcd.NodeFixture;
+import io.ec2cluster.etcd.RealEtcd;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.cloud.local.LocalHostedZone;
 import java.io.IOException;
@@ -120,6 +121,27 @@ class DnsRecordsIT {
       NodeFixture.Output foreign = fixture.ask("status", "i-1", A);
       assertThat(foreign.exitCode()).isEqualTo(12);
       assertThat(foreign.json()).contains("\"state\" : \"foreign\"", "192.0.2.1");
+    }
+  }
+
+  @Test
+  void aWrongZoneKeepsNeitherAMemberNorANewcomerOfAnExistingClusterDown()
+      throws IOException, InterruptedException {
+    try (NodeFixture fixture = new NodeFixture(directory, SETTINGS.formatted(1))) {
+      fixture.run("i-1", A);
+      fixture.awaitMembers(Map.of("i-1", A));
+      fixture.api(A).put("order", "paid");
+      fixture.kill("i-1");
+      fixture.change(RealEtcd.packaged(), "size: 2\n  zone: example.net");
+
+      fixture.run("i-1", A);
+      fixture.run("i-2", B);
+
+      fixture.awaitMembers(Map.of("i-1", A, "i-2", B));
+      assertThat(fixture.api(B).get("order")).contains("paid");
+      NodeFixture.Output status = fixture.ask("status", "i-1", A);
+      assertThat(status.exitCode()).isEqualTo(10);
+      assertThat(status.json()).contains("the records cannot be read", "example.net");
     }
   }
 
