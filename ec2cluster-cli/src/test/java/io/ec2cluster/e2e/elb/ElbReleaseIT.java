@@ -137,6 +137,62 @@ class ElbReleaseIT {
         .contains("A bad release is only stopped");
   }
 
+  /** The command goes back one release: from v2 to v1, and from v1 to v0. */
+  private void rollBackByCommand(String more) throws IOException {
+    Files.writeString(
+        folder.resolve("back.sh"),
+        "cd ${0%/*}; grep -qs v2 release$1 && r=v1 || r=v0; echo $r >release$1; " + more);
+    for (int i = 1; i <= SIZE; i++) {
+      Path config = folder.resolve("node%d/config.yaml".formatted(i));
+      Files.writeString(
+          config,
+          Files.readString(config)
+              .replace(
+                  "  quorum:",
+                  "  rollback: [sh, %s/back.sh, '%d']\n  health: ['true']\n  quorum:"
+                      .formatted(folder, i)));
+    }
+  }
+
+  @Test
+  void rollbackCommandDoesNotUndoADeployThatHasChangedNothing() throws IOException {
+    rollBackByCommand("");
+    Files.writeString(folder.resolve("full2"), "");
+    roll("--release", "v2", "--parallel", "1").expect(5);
+    assertThat(serving()).containsExactly("v2", "v1", "v1");
+
+    roll("--rollback").expect(0);
+
+    assertThat(serving()).containsOnly("v1");
+    assertThat(folder.resolve("release2")).doesNotExist();
+  }
+
+  @Test
+  void rollbackCommandThatFailsAfterItsWorkIsNotRepeated() throws IOException {
+    rollBackByCommand("exit 1");
+    Files.writeString(folder.resolve("unreachable2"), "");
+    roll("--release", "v2", "--parallel", "1").expect(5);
+    Files.delete(folder.resolve("unreachable2"));
+    roll("--rollback").expect(5);
+
+    roll("--rollback").expect(0);
+
+    assertThat(serving()).containsOnly("v1");
+  }
+
+  @Test
+  void instanceThatARollbackLeavesWithAThirdReleaseStaysOut() throws IOException {
+    rollBackByCommand("echo v0 >release$1");
+    Files.writeString(folder.resolve("unreachable2"), "");
+    roll("--release", "v2", "--parallel", "1").expect(5);
+    Files.delete(folder.resolve("unreachable2"));
+
+    roll("--rollback").expect(5);
+
+    assertThat(serving()).containsExactly("v0", "v1", "v1");
+    assertThat(fleet.isTakenOut(1)).isTrue();
+  }
+
   @Test
   void statusNamesAnInstanceWhoseRequestsHang() throws IOException {
     fleet.run(1, "elb", "restart", "web1", "--release", "stuck").expect(0);

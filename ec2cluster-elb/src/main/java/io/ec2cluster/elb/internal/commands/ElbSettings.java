@@ -92,10 +92,12 @@ public record ElbSettings(
         List<Template> version,
     @Setting(
             value =
-                "by how much a restarted instance's share of failed requests in HAProxy may exceed that of the old release",
+                "by how much a restarted instance's share of failed requests may exceed that of the old release",
             defaultValue = "1%")
         Fraction errorMargin,
-    @Setting("names of CloudWatch alarms that stop a roll") List<String> alarms) {
+    @Setting(
+            "names of CloudWatch alarms that stop a roll; default: behind AWS, its metrics of failed requests do")
+        List<String> alarms) {
   /** The limit of CloudWatch's DescribeAlarms. */
   private static final int MOST_ALARMS = 100;
 

@@ -21,6 +21,19 @@ interface ReleaseChange {
     return false;
   }
 
+  /**
+   * Whether the disk may have the wanted release already, while {@link #beforeRestart} is not safe
+   * to repeat. The service is then restarted as it is first, and {@link #verify} decides.
+   */
+  default boolean mayBeInPlace() throws InterruptedException {
+    return false;
+  }
+
+  /** Whether the release that serves after a failure may get requests. */
+  default boolean mayServe() throws InterruptedException {
+    return true;
+  }
+
   /** Called once the instance is drained. After a failure the service is not restarted. */
   default void beforeRestart() throws InterruptedException {}
 

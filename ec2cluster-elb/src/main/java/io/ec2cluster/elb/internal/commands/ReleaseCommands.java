@@ -95,8 +95,13 @@ final class ReleaseCommands {
 
   /** Notes the release that serves now. A service that is down has none. */
   void notePrevious() throws InterruptedException {
+    previous.write(serving().orElse(""));
+  }
+
+  /** The release that the service reports now; empty if it reports none. */
+  Optional<String> serving() throws InterruptedException {
     CommandResult result = askVersion();
-    previous.write(result.succeeded() ? result.output().strip() : "");
+    return result.succeeded() ? Optional.of(result.output().strip()) : Optional.empty();
   }
 
   void forgetPrevious() {

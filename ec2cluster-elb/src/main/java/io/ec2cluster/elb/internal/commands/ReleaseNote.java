@@ -14,13 +14,17 @@ final class ReleaseNote {
   enum Stage {
     /** The roll has not touched the service, or its rollback is complete. */
     UNCHANGED,
-    /** The roll has begun to restart the service, or the rollback command has begun. */
+    /** {@code elb.deploy} has begun and not succeeded, so what the disk has is not known. */
+    DEPLOYING,
+    /** The roll has begun to restart the service. */
     CHANGING,
     /**
      * The roll's restart has put the instance back. If it is kept out now, that is not the roll's
      * doing.
      */
     CHANGED,
+    /** The rollback command has begun and not succeeded, so what the disk has is not known. */
+    REVERTING,
     /** The rollback command has succeeded, and must not run again. */
     REVERTED
   }

@@ -5,8 +5,11 @@ import com.google.common.collect.Sets;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.config.Setting;
+import io.ec2cluster.elb.internal.balancer.aws.RequestMetrics;
 import io.ec2cluster.elb.internal.restart.Post;
+import io.ec2cluster.elb.internal.roll.FleetRequests;
 import io.ec2cluster.elb.internal.roll.ReleaseAlarms;
 import io.ec2cluster.elb.internal.roll.ReleaseHealthWatch;
 import io.ec2cluster.elb.internal.roll.RollBook;
@@ -155,6 +158,7 @@ public final class RollCommand {
             probe,
             settings.errorShare(),
             alarms,
+            state.rollsBack() ? List.of() : fleetRequests(posts, record, fleet.size()),
             settings.poll(),
             settings.registerTimeout(),
             context.time());
@@ -212,6 +216,35 @@ public final class RollCommand {
                 .description("Remove what was written down")
                 .action(step -> run.end()))
         .build();
+  }
+
+  /** The user's alarms replace this judgement, and a roll without a watch has none. */
+  private List<FleetRequests> fleetRequests(List<Post> posts, RollRecord record, int fleet) {
+    ElbSettings settings = context.settings(ElbSettings.class);
+    Optional<AwsCloud> cloud = context.cloud().as(AwsCloud.class);
+    if (cloud.isEmpty() || !settings.alarms().isEmpty() || watch().isZero()) {
+      return List.of();
+    }
+    try {
+      return posts.stream()
+          .flatMap(post ->
+              RequestMetrics.of(cloud.get(), post.balancer())
+                  .map(metrics ->
+                      new FleetRequests(
+                          post.balancer().id().toString(),
+                          metrics::read,
+                          Instant.ofEpochSecond(record.begun()),
+                          settings.errorShare(),
+                          fleet,
+                          context.time()))
+                  .stream())
+          .toList();
+    } catch (EnvironmentException unreadable) {
+      throw new EnvironmentException(
+          "%s. A roll needs these metrics to notice failing requests, unless elb.alarms names alarms or --watch is 0s. Nothing was changed"
+              .formatted(unreadable.getMessage()),
+          unreadable);
+    }
   }
 
   private List<Step> restarts(

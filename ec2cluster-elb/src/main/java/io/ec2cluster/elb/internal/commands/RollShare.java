@@ -8,6 +8,7 @@ import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * This instance's part in a roll. It learns from the journal that the roll has stopped, because
@@ -17,13 +18,15 @@ import java.util.Optional;
  * @param note empty if the roll has no rollback
  * @param release the release to install and to expect, if one is named
  * @param deployment the command that installs it, if there is one
+ * @param begun whether this run has noted the previous release, and may have changed the disk
  */
 record RollShare(
     Optional<RollJournal> journal,
     Optional<ReleaseNote> note,
     ReleaseCommands commands,
     Optional<String> release,
-    List<String> deployment)
+    List<String> deployment,
+    AtomicBoolean begun)
     implements ReleaseChange {
   /** A restart that begins this long after the stop is a user's, not a late one of the roll. */
   private static final Duration LATEST_START = Duration.ofMinutes(1);
@@ -56,7 +59,13 @@ record RollShare(
           .filter(state -> state.id().equals(roll))
           .filter(state -> roll.isPresent() || awaits(state, post.balancer().self(), factory.now()))
           .isPresent()) {
-        return new RollShare(Optional.of(journal), note, commands, options.release(), deployment);
+        return new RollShare(
+            Optional.of(journal),
+            note,
+            commands,
+            options.release(),
+            deployment,
+            new AtomicBoolean());
       }
     }
     if (roll.isPresent()) {
@@ -64,7 +73,8 @@ record RollShare(
           "--roll: found no roll %s under way in this instance's load balancers: nothing was restarted. It has ended, or elb.load-balancers differs between the instances"
               .formatted(roll.get()));
     }
-    return new RollShare(Optional.empty(), note, commands, options.release(), deployment);
+    return new RollShare(
+        Optional.empty(), note, commands, options.release(), deployment, new AtomicBoolean());
   }
 
   private static boolean awaits(RollJournal.State state, String self, long now) {
@@ -97,10 +107,21 @@ record RollShare(
         commands.forgetPrevious();
       }
     }
-    note.ifPresent(own -> own.write(ReleaseNote.Stage.CHANGING));
+    begun.set(true);
     if (!deployment.isEmpty()) {
+      note.ifPresent(own -> own.write(ReleaseNote.Stage.DEPLOYING));
       commands.change(deployment);
     }
+    note.ifPresent(own -> own.write(ReleaseNote.Stage.CHANGING));
+  }
+
+  @Override
+  public boolean mayServe() throws InterruptedException {
+    if (release.isEmpty() || !begun.get()) {
+      return true;
+    }
+    Optional<String> serving = commands.serving();
+    return serving.isPresent() && (serving.equals(release) || serving.equals(commands.previous()));
   }
 
   @Override

@@ -57,6 +57,12 @@ public final class RollbackCommand {
     Optional<String> expected =
         commands.previous().filter(_ -> known && !factory.settings().version().isEmpty());
     boolean staysOut = stage == Stage.CHANGED && isKeptOut(factory);
+    // A roll's restart that was completed has proven the new release.
+    Optional<String> rolled =
+        expected.isPresent() && (stage == Stage.CHANGED || options.roll().isEmpty())
+            ? commands.serving()
+            : Optional.empty();
+    boolean relative = !factory.settings().rollback().isEmpty();
     return RestartCommand.plan(
         factory,
         factory.service(),
@@ -74,6 +80,8 @@ public final class RollbackCommand {
                 commands,
                 command,
                 expected,
+                rolled,
+                relative,
                 note,
                 options.roll().isEmpty() || stage != Stage.REVERTED));
   }
@@ -117,10 +125,20 @@ public final class RollbackCommand {
         .anyMatch(entry -> entry.state() == Entry.State.KEPT_OUT);
   }
 
+  /**
+   * The way back to the previous release.
+   *
+   * @param expected the previous release, if it is known
+   * @param rolled the new release, if it is proven to serve
+   * @param relative whether the command goes back one release from whatever the disk has
+   * @param due whether the command has yet to succeed
+   */
   private record Revert(
       ReleaseCommands commands,
       List<String> command,
       Optional<String> expected,
+      Optional<String> rolled,
+      boolean relative,
       ReleaseNote note,
       boolean due)
       implements ReleaseChange {
@@ -129,12 +147,32 @@ public final class RollbackCommand {
       return due ? ReleaseCommands.describe(command) : "";
     }
 
+    /** A deployment may fail or succeed without a change, and a command may fail after its work. */
+    @Override
+    public boolean mayBeInPlace() throws InterruptedException {
+      return due
+          && relative
+          && expected.isPresent()
+          && (note.stage() == Stage.DEPLOYING
+              || note.stage() == Stage.REVERTING
+              || commands.serving().equals(expected));
+    }
+
+    @Override
+    public boolean mayServe() throws InterruptedException {
+      if (expected.isEmpty()) {
+        return true;
+      }
+      Optional<String> serving = commands.serving();
+      return serving.equals(expected) || (serving.isPresent() && serving.equals(rolled));
+    }
+
     @Override
     public void beforeRestart() throws InterruptedException {
       if (!due) {
         return;
       }
-      note.write(Stage.CHANGING);
+      note.write(Stage.REVERTING);
       commands.change(command);
       note.write(Stage.REVERTED);
     }

@@ -74,17 +74,31 @@ final class ServiceRestart implements RestartCommand.Work {
   @Override
   public boolean run(StepContext step) throws InterruptedException {
     try {
-      deploying = release.deploys();
-      release.beforeRestart();
-      deploying = false;
-      restart(options.service(), step);
-      release.verify(step);
+      if (!release.mayBeInPlace() || !servesAfterRestart(step)) {
+        deploying = release.deploys();
+        release.beforeRestart();
+        deploying = false;
+        restart(options.service(), step);
+        release.verify(step);
+      }
     } catch (EnvironmentException failed) {
       return handleFailure(failed, step);
     } catch (DeadlineException late) {
       return handleFailure(new EnvironmentException(String.valueOf(late.getMessage()), late), step);
     }
     return !options.noRegister();
+  }
+
+  private boolean servesAfterRestart(StepContext step) throws InterruptedException {
+    try {
+      restart(options.service(), step);
+      release.verify(step);
+    } catch (EnvironmentException | DeadlineException other) {
+      step.progress("the disk has another release: " + other.getMessage());
+      return false;
+    }
+    step.note("the disk has the previous release already, so elb.rollback is not run");
+    return true;
   }
 
   private void restart(String service, StepContext step) throws InterruptedException {
@@ -130,6 +144,10 @@ final class ServiceRestart implements RestartCommand.Work {
       return options.onFailure().get() == RestartCommand.RestartOptions.OnFailure.RE_REGISTER;
     }
     boolean healthy = health.isConfigured() && health.isHealthy();
+    if (healthy && !release.mayServe()) {
+      step.note("the service reports neither the new release nor the previous one: it stays out");
+      return false;
+    }
     step.note(
         (deploying ? "elb.deploy" : "the restart")
             + " failed, and the service is "
@@ -143,7 +161,8 @@ final class ServiceRestart implements RestartCommand.Work {
   public boolean isHealthy() throws InterruptedException {
     return !cutShort
         && manager.isRunning(options.service())
-        && (!health.isConfigured() || health.isHealthy());
+        && (!health.isConfigured() || health.isHealthy())
+        && release.mayServe();
   }
 
   @Override

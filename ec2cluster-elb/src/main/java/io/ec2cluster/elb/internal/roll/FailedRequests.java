@@ -106,24 +106,28 @@ final class FailedRequests {
     return tally.own().total() >= FULL_WINDOW && time.nanos() - tally.begun() >= WINDOW.toNanos();
   }
 
-  /** The test for two proportions, against the most recent figures that are large enough. */
+  /** Compares with the most recent figures that are large enough. */
   private Optional<String> compare(Answers own, Answers meanwhile, boolean settled) {
     Answers others =
         Stream.of(meanwhile, oldRelease)
             .filter(count -> count.total() >= FEWEST_TO_COMPARE)
             .findFirst()
             .orElse(beforeRoll.plus(oldRelease));
+    return exceeds(own, others, settled ? margin : Math.max(margin, GLARING))
+        ? Optional.of("%s requests, and the old release %s".formatted(own, others))
+        : Optional.empty();
+  }
+
+  /** The test for two proportions: whether a share is higher by a margin, and not by chance. */
+  static boolean exceeds(Answers own, Answers others, double margin) {
     double excess = own.share() - others.share();
-    if (own.failed() < FEWEST_FAILURES
-        || excess <= (settled ? margin : Math.max(margin, GLARING))) {
-      return Optional.empty();
+    if (own.failed() < FEWEST_FAILURES || excess <= margin) {
+      return false;
     }
     long ours = Math.max(own.total(), own.failed());
     long theirs = Math.max(others.total(), FEWEST_TO_COMPARE);
     double pooled = (own.failed() + others.share() * theirs) / (ours + theirs);
     double deviation = Math.sqrt(pooled * (1 - pooled) * (1.0 / ours + 1.0 / theirs));
-    return excess > BEYOND_CHANCE * deviation
-        ? Optional.of("%s requests, and the old release %s".formatted(own, others))
-        : Optional.empty();
+    return excess > BEYOND_CHANCE * deviation;
   }
 }

@@ -15,6 +15,7 @@ import io.ec2cluster.elb.internal.restart.Post;
 import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.spi.StepContext;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -47,6 +48,7 @@ public final class ReleaseHealthWatch {
   private final Set<String> touched = new HashSet<>();
   private final double margin;
   private final ReleaseAlarms alarms;
+  private final List<FleetRequests> fleets;
   private final Probe probe;
   private final Duration poll;
   private final Duration timeout;
@@ -68,6 +70,7 @@ public final class ReleaseHealthWatch {
    * Asks nothing yet.
    *
    * @param margin by how much the share of failed requests may exceed that of the old release
+   * @param fleets of the load balancers that count no single instance's requests
    * @param poll the pause between rounds of probes
    * @param timeout for how long health may be unknown
    */
@@ -76,6 +79,7 @@ public final class ReleaseHealthWatch {
       Probe probe,
       double margin,
       ReleaseAlarms alarms,
+      List<FleetRequests> fleets,
       Duration poll,
       Duration timeout,
       Time time) {
@@ -83,6 +87,7 @@ public final class ReleaseHealthWatch {
     this.probe = probe;
     this.margin = margin;
     this.alarms = alarms;
+    this.fleets = List.copyOf(fleets);
     this.poll = poll;
     this.timeout = timeout;
     this.time = time;
@@ -95,7 +100,7 @@ public final class ReleaseHealthWatch {
    *
    * @return the instances that have failed, with the reasons
    * @throws DeadlineException if their health stays unknown
-   * @throws BadReleaseException if an alarm is raised
+   * @throws BadReleaseException if an alarm is raised, or the fleet as a whole fails more requests
    */
   public Map<String, String> watch(Set<String> instances, Duration duration, StepContext step)
       throws InterruptedException {
@@ -103,9 +108,10 @@ public final class ReleaseHealthWatch {
       return Map.of();
     }
     TimeLimit healthy = TimeLimit.of(time, duration, "--watch");
+    Instant servingSince = time.now();
     TimeLimit unknown = unknownFromNow();
     while (true) {
-      boolean last = healthy.isOver();
+      boolean last = healthy.isOver() && (duration.isZero() || areCounted(servingSince));
       Sample sample = sample(instances, last && !duration.isZero(), step);
       if (sample.alarm.isPresent()) {
         throw new BadReleaseException(sample.alarm.get());
@@ -121,7 +127,10 @@ public final class ReleaseHealthWatch {
           return Map.of();
         }
         unknown = unknownFromNow();
-        step.progress(healthy.words("healthy so far"));
+        step.progress(
+            healthy.isOver() && !areCounted(servingSince)
+                ? "healthy so far; waiting until CloudWatch has a whole minute of requests"
+                : healthy.words("healthy so far"));
       } else if (unknown.isOver()) {
         throw new DeadlineException(
             "whether the release is healthy has been unknown for %s (elb: register-timeout): %s"
@@ -129,11 +138,16 @@ public final class ReleaseHealthWatch {
       } else {
         if (sample.serving.isEmpty()) {
           healthy = TimeLimit.of(time, duration, "--watch");
+          servingSince = time.now();
         }
         step.progress(unknown.words(sample.doubts.get(0)));
       }
       time.sleep(Comparators.min(poll, INTERVAL));
     }
+  }
+
+  private boolean areCounted(Instant since) {
+    return fleets.stream().allMatch(fleet -> fleet.covers(since));
   }
 
   /** Those of the instances that get no requests, fail a check, or are listed as out. */
@@ -245,6 +259,9 @@ public final class ReleaseHealthWatch {
   private void askAlarms(Sample sample) {
     try {
       sample.alarm = alarms.findRaised();
+      for (FleetRequests fleet : fleets) {
+        sample.alarm = sample.alarm.or(() -> fleet.findFault(Math.max(1, sample.serving.size())));
+      }
       alarmsUnknown = Optional.empty();
     } catch (EnvironmentException | DeadlineException unanswered) {
       alarmsUnknown = Optional.of(String.valueOf(unanswered.getMessage()));

@@ -6,22 +6,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.coordination.RecordStore;
+import io.ec2cluster.elb.internal.balancer.Answers;
 import io.ec2cluster.elb.internal.balancer.Membership;
 import io.ec2cluster.elb.internal.balancer.Target;
 import io.ec2cluster.elb.internal.ledger.Ledger;
 import io.ec2cluster.elb.internal.ledger.LedgerBook;
 import io.ec2cluster.elb.internal.roll.BadReleaseException;
+import io.ec2cluster.elb.internal.roll.FleetRequests;
 import io.ec2cluster.elb.internal.roll.ReleaseAlarms;
 import io.ec2cluster.elb.internal.roll.ReleaseHealthWatch;
 import io.ec2cluster.internal.cloud.fake.FakeRecordTable;
 import io.ec2cluster.internal.os.fake.FakeTime;
 import io.ec2cluster.testing.FakeOperationContext;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +43,7 @@ class HealthWatchTest {
           new RecordStore(new FakeRecordTable(), time, new Random(1)),
           balancer.id().ledger(),
           1000);
+  private List<FleetRequests> fleets = List.of();
   private ReleaseAlarms alarms = ReleaseAlarms.NONE;
   private ReleaseHealthWatch.Probe probe = instance -> Optional.empty();
 
@@ -150,10 +156,59 @@ class HealthWatchTest {
         .hasMessageContaining("throttled");
   }
 
+  /** A fleet of 10 with 6,000 requests a minute, whose data points arrive 150 s late. */
+  private void countByMinute(long failedBefore, long failedSince) {
+    Instant begun = time.now();
+    FleetRequests.Source source =
+        (from, to) -> {
+          NavigableMap<Instant, Answers> minutes = new TreeMap<>();
+          for (Instant minute = from;
+              minute.isBefore(to) && minute.plusSeconds(150).isBefore(time.now());
+              minute = minute.plus(MINUTE)) {
+            minutes.put(
+                minute, new Answers(6000, minute.isBefore(begun) ? failedBefore : failedSince));
+          }
+          return minutes;
+        };
+    fleets = List.of(new FleetRequests("tg/web", source, begun, 0.01, 10, time));
+  }
+
+  @Test
+  void failuresThatAreCountedOnlyAfterTheWatchStillCondemnTheRelease() {
+    balancer.add("i-1", 80);
+    countByMinute(0, 30);
+
+    assertThatThrownBy(this::watch)
+        .isInstanceOf(BadReleaseException.class)
+        .hasMessageContaining("tg/web has failed 30 of 6000 requests");
+  }
+
+  @Test
+  void aFleetThatFailsAsOftenAsBeforePassesOnceAWholeMinuteIsCounted() throws InterruptedException {
+    balancer.add("i-1", 80);
+    countByMinute(120, 130);
+
+    assertThat(watch()).isEmpty();
+    assertThat(time.elapsed()).isBetween(MINUTE.multipliedBy(3), MINUTE.multipliedBy(6));
+  }
+
+  @Test
+  void anIdleFleetIsNotWaitedFor() throws InterruptedException {
+    balancer.add("i-1", 80);
+    fleets =
+        List.of(new FleetRequests("tg/web", (_, _) -> new TreeMap<>(), time.now(), 0.01, 10, time));
+
+    assertThat(watch()).isEmpty();
+    assertThat(time.elapsed()).isLessThan(MINUTE.plusSeconds(5));
+  }
+
   private void alarm(Supplier<Optional<String>> raised) {
     alarms =
         new ReleaseAlarms(
-            List.of("5xx"), _ -> List.of(new ReleaseAlarms.Alarm("5xx", raised.get(), MINUTE)));
+            List.of("5xx"),
+            _ ->
+                List.of(
+                    new ReleaseAlarms.Alarm("5xx", raised.get(), Optional.of(MINUTE), List.of())));
   }
 
   private void failsBetween(int from, int to) {
@@ -179,6 +234,7 @@ class HealthWatchTest {
             probe,
             0.01,
             alarms,
+            fleets,
             Duration.ofSeconds(5),
             MINUTE.multipliedBy(5),
             time)

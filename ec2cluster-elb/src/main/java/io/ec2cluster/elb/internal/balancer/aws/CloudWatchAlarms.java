@@ -60,20 +60,23 @@ public final class CloudWatchAlarms {
 
   private static Alarm of(CompositeAlarm alarm) {
     return new Alarm(
-        alarm.alarmName(), raised(alarm.stateValue(), alarm.stateReason()), Duration.ZERO);
+        alarm.alarmName(),
+        raised(alarm.stateValue(), alarm.stateReason()),
+        Optional.empty(),
+        AlarmRule.names(String.valueOf(alarm.alarmRule())));
   }
 
-  /** An alarm on an expression has its period in the metrics that the expression uses. */
+  /**
+   * An alarm on an expression has its period in the metrics that the expression uses, or beside the
+   * expression (API reference, MetricDataQuery).
+   */
   private static Alarm of(MetricAlarm alarm) {
-    long period =
+    Optional<Integer> period =
         Stream.concat(
                 Stream.ofNullable(alarm.period()),
-                alarm.metrics().stream()
-                    .map(MetricDataQuery::metricStat)
-                    .filter(Objects::nonNull)
-                    .map(MetricStat::period))
-            .max(Comparator.naturalOrder())
-            .orElse(0);
+                alarm.metrics().stream().flatMap(CloudWatchAlarms::periods))
+            .filter(seconds -> seconds > 0)
+            .max(Comparator.naturalOrder());
     int points =
         Stream.of(alarm.datapointsToAlarm(), alarm.evaluationPeriods())
             .filter(Objects::nonNull)
@@ -82,7 +85,14 @@ public final class CloudWatchAlarms {
     return new Alarm(
         alarm.alarmName(),
         raised(alarm.stateValue(), alarm.stateReason()),
-        Duration.ofSeconds(period * points));
+        period.map(seconds -> Duration.ofSeconds(seconds).multipliedBy(points)),
+        List.of());
+  }
+
+  private static Stream<Integer> periods(MetricDataQuery query) {
+    return Stream.concat(
+        Stream.ofNullable(query.period()),
+        Stream.ofNullable(query.metricStat()).map(MetricStat::period).filter(Objects::nonNull));
   }
 
   private static Optional<String> raised(StateValue state, String reason) {

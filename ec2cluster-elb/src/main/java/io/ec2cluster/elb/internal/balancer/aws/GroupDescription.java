@@ -1,6 +1,7 @@
 package io.ec2cluster.elb.internal.balancer.aws;
 
 import io.ec2cluster.UsageException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.ProtocolEnum;
@@ -15,7 +16,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroupI
  * @param port the port of its targets, unless they are registered with another one
  * @param kind how its targets are registered
  * @param vpc its network
- * @param used whether a load balancer uses it
+ * @param balancers the ARNs of the load balancers that use it
  * @param quic whether its targets have server ids for QUIC
  */
 record GroupDescription(
@@ -24,7 +25,7 @@ record GroupDescription(
     int port,
     Kind kind,
     Optional<String> vpc,
-    boolean used,
+    List<String> balancers,
     boolean quic) {
   /** How targets are registered. */
   enum Kind {
@@ -42,7 +43,7 @@ record GroupDescription(
         number(reported.port()),
         kind(reported),
         Optional.ofNullable(reported.vpcId()),
-        !reported.loadBalancerArns().isEmpty(),
+        List.copyOf(reported.loadBalancerArns()),
         reported.protocol() == ProtocolEnum.QUIC || reported.protocol() == ProtocolEnum.TCP_QUIC);
   }
 
@@ -58,6 +59,11 @@ record GroupDescription(
           reported.ipAddressType() == TargetGroupIpAddressTypeEnum.IPV6 ? Kind.IPV6 : Kind.IPV4;
       default -> Kind.NO_INSTANCES;
     };
+  }
+
+  /** Whether a load balancer uses it. */
+  boolean used() {
+    return !balancers.isEmpty();
   }
 
   /** Whether instances may be members, and can be put back unchanged. */

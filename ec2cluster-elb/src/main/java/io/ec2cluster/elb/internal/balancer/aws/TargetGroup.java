@@ -52,6 +52,10 @@ final class TargetGroup extends AwsBalancer {
     this.api = api;
   }
 
+  GroupDescription description() {
+    return group;
+  }
+
   @Override
   List<ObservedTarget> observeTargets() {
     List<TargetHealthDescription> reported = api.health(group.arn());

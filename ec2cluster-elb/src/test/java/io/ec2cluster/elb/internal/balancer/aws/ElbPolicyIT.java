@@ -42,6 +42,9 @@ class ElbPolicyIT {
   /** Needed only with {@code elb.alarms}, which {@link MotoIT} reads. */
   private static final String ALARMS = "cloudwatch:DescribeAlarms";
 
+  /** Needed only by a roll, whose metrics {@link MotoIT} reads. */
+  private static final String METRICS = "cloudwatch:GetMetricData";
+
   private final FakeTime time = new FakeTime();
   private final ElbStandIn standIn = new ElbStandIn(10);
   private final AwsCloud cloud = standIn.cloud("i-1", "10.0.0.1", time);
@@ -62,7 +65,8 @@ class ElbPolicyIT {
 
   static Stream<String> actions() throws IOException {
     return policy().actions().stream()
-        .filter(action -> !LEDGER.contains(action) && !Set.of(TAGS, ALARMS).contains(action));
+        .filter(
+            action -> !LEDGER.contains(action) && !Set.of(TAGS, ALARMS, METRICS).contains(action));
   }
 
   @BeforeEach
@@ -141,7 +145,8 @@ class ElbPolicyIT {
   }
 
   @Test
-  void alarmsMayBeRead() throws IOException {
+  void alarmsAndMetricsMayBeRead() throws IOException {
+    assertThat(policy().allows(METRICS, "*", Map.of())).isTrue();
     assertThat(policy().allows(ALARMS, "*", Map.of())).isTrue();
   }
 

@@ -7,6 +7,7 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsCloud;
 import io.ec2cluster.config.ClusterSettings;
+import io.ec2cluster.elb.internal.balancer.Answers;
 import io.ec2cluster.elb.internal.balancer.BalancerId;
 import io.ec2cluster.elb.internal.balancer.LoadBalancer;
 import io.ec2cluster.elb.internal.balancer.Target;
@@ -16,6 +17,8 @@ import io.ec2cluster.metadata.InstanceMetadata;
 import io.ec2cluster.testing.standin.MotoExtension;
 import io.ec2cluster.testing.standin.MotoServer;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
+import software.amazon.awssdk.services.cloudwatch.model.Dimension;
+import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
+import software.amazon.awssdk.services.cloudwatch.model.MetricDatum;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
@@ -116,6 +122,77 @@ class MotoIT {
     assertThatThrownBy(() -> alarms.requireUsable(enough))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("7 errors");
+  }
+
+  @Test
+  void alarmOnAQueryHasItsPeriodBesideTheExpression() {
+    admin
+        .clients()
+        .regional("CloudWatch", CloudWatchClient.builder())
+        .putMetricAlarm(r ->
+            r.alarmName(name)
+                .metrics(
+                    MetricDataQuery.builder()
+                        .id("q")
+                        .expression("SELECT MAX(x) FROM y")
+                        .period(300)
+                        .build())
+                .evaluationPeriods(3)
+                .threshold(1.0)
+                .comparisonOperator("GreaterThanThreshold"));
+
+    assertThat(new CloudWatchAlarms(admin).read(List.of(name)).getFirst().delay())
+        .contains(Duration.ofMinutes(15));
+  }
+
+  @Test
+  void requestsOfATargetGroupAreReadByTheMinute() {
+    String arn = "arn:aws:elasticloadbalancing:%s:123456789012:".formatted(REGION);
+    Dimension balancer =
+        Dimension.builder().name("LoadBalancer").value("app/" + name + "/1").build();
+    Dimension group = Dimension.builder().name("TargetGroup").value("targetgroup/web/2").build();
+    Dimension other = group.copy(same -> same.value("targetgroup/api/3"));
+    Instant minute = Instant.now().truncatedTo(ChronoUnit.MINUTES).minusSeconds(300);
+    putMetric("RequestCount", minute, 100, balancer, group);
+    putMetric("HTTPCode_Target_5XX_Count", minute, 7, balancer, group);
+    putMetric("HTTPCode_Target_5XX_Count", minute, 50, balancer, other);
+    putMetric("HTTPCode_ELB_502_Count", minute, 2, balancer);
+    TargetGroup web =
+        new TargetGroup(
+            new GroupDescription(
+                arn + group.value(),
+                "web",
+                80,
+                GroupDescription.Kind.INSTANCE,
+                Optional.empty(),
+                List.of(arn + "loadbalancer/" + balancer.value()),
+                false),
+            new OwnIdentity("i-1", List.of()),
+            new TargetGroupApi(
+                () -> {
+                  throw new AssertionError("only CloudWatch is asked");
+                },
+                admin.retry()),
+            new InstanceApi(() -> admin.clients().ec2(), admin.retry()),
+            Time.system());
+
+    assertThat(RequestMetrics.of(admin, web).orElseThrow().read(minute, minute.plusSeconds(120)))
+        .containsExactly(Map.entry(minute, new Answers(100, 9)));
+  }
+
+  private void putMetric(String metric, Instant at, double value, Dimension... dimensions) {
+    admin
+        .clients()
+        .regional("CloudWatch", CloudWatchClient.builder())
+        .putMetricData(r ->
+            r.namespace("AWS/ApplicationELB")
+                .metricData(
+                    MetricDatum.builder()
+                        .metricName(metric)
+                        .timestamp(at)
+                        .value(value)
+                        .dimensions(dimensions)
+                        .build()));
   }
 
   @Test

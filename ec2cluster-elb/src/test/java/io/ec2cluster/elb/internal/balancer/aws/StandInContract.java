@@ -101,7 +101,7 @@ abstract class StandInContract extends LoadBalancerContract {
             cloud.retry());
     return new TargetGroup(
         new GroupDescription(
-            GroupStandIn.arn(name), name, 80, kind, Optional.of("vpc-1"), true, false),
+            GroupStandIn.arn(name), name, 80, kind, Optional.of("vpc-1"), List.of("web"), false),
         OwnIdentity.of(cloud.metadata()),
         api,
         instances(cloud),
