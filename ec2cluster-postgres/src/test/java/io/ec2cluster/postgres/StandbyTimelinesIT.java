@@ -2,7 +2,10 @@ package io.ec2cluster.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.postgres.internal.backup.PgBackRest;
+import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.RestoreOptions;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +83,23 @@ class StandbyTimelinesIT {
     west.awaitRows("1,2");
     assertThat(west.node().data().resolveSibling("").toFile().list())
         .anyMatch(name -> name.contains("ec2cluster-old"));
+  }
+
+  @Test
+  void stoppedStandbyStaysDownUnlessItsRewindWasCutOff() {
+    east.announceTimeline();
+    west.servers().stop(west.node(), "fast");
+
+    west.rewindIfDue();
+    assertThat(west.node().data().resolve("postmaster.pid")).doesNotExist();
+
+    Server server = west.servers().server(west.node());
+    Path attempt = new PgBackRest(server).folder().resolve("rewinding");
+    server.files().write(attempt, "1\n");
+    west.rewindIfDue();
+    east.archiveRow(2);
+    west.awaitRows("1,2");
+    assertThat(attempt).doesNotExist();
   }
 
   @Test

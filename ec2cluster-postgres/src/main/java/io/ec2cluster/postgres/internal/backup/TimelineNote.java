@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.backup;
 
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,8 +113,11 @@ public record TimelineNote(int timeline, int highest, long restoreEpoch, int sin
   /** Lets this standby's server turn to the timelines up to this one, whatever the note says. */
   public static void admit(Server server, int timeline) {
     String text = timeline + "\n";
+    Path folder = new PgBackRest(server).folder();
+    if (!Files.isDirectory(folder)) {
+      server.files().createDirectory(folder);
+    }
     if (!server.files().holds(decided(server), text)) {
-      new PgBackRest(server).configure();
       server.files().write(decided(server), text);
     }
   }

@@ -24,7 +24,7 @@ final class MarkWatch {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final Duration RECENT = Duration.ofSeconds(30);
 
-  /** For this long a replica that has seen a mark does not try to take over. */
+  /** For this long a replica that has seen a final mark does not try to take over. */
   private static final Duration DISCOURAGED = Duration.ofMinutes(10);
 
   private final Server server;
@@ -78,11 +78,15 @@ final class MarkWatch {
       // The health checks of the backups report a repository that cannot be read.
       mark = remembered();
     }
-    boolean isFinal = !mark.isBlank() && Mark.parse(mark).map(Mark::isFinal).orElse(true);
+    boolean isFinal = isFinal(mark);
     if ((isFinal || mark.isBlank()) && !mark.equals(remembered())) {
       remember(mark);
     }
     return isFinal ? objection(mark) : Optional.empty();
+  }
+
+  private static boolean isFinal(String mark) {
+    return !mark.isBlank() && Mark.parse(mark).map(Mark::isFinal).orElse(true);
   }
 
   /** Data that has no such folder beside it has not been this cluster's yet. */
@@ -92,7 +96,7 @@ final class MarkWatch {
 
   /** {@link #look} from memory, for a replica's standing. */
   Optional<String> lately() {
-    return seen.toFile().length() > 0 && isYoungerThan(DISCOURAGED)
+    return seen.toFile().length() > 0 && isYoungerThan(isFinal(remembered()) ? DISCOURAGED : RECENT)
         ? objection(remembered())
         : Optional.empty();
   }

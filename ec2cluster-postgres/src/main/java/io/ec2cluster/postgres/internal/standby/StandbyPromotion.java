@@ -86,8 +86,7 @@ final class StandbyPromotion {
                   try {
                     markLate(source);
                   } catch (EnvironmentException | RefusedException failed) {
-                    step.notDone(
-                        "warning: " + Departure.UNMARKED.unfinished() + ". " + failed.getMessage());
+                    step.notDone(Departure.UNMARKED.unfinished() + ". " + failed.getMessage());
                   }
                 }))
         .steps(

@@ -31,7 +31,7 @@ final class TimelineAnnouncement {
 
   /** None if the note is right, or if this node is not the published primary. */
   List<Step> steps() throws InterruptedException {
-    if (!program.isOn() || Files.exists(server.data().upgradeFolder())) {
+    if (!program.isOn()) {
       return List.of();
     }
     Optional<TimelineNote> earlier =
