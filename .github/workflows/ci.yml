@@ -4,12 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
-  # The nightly workflow calls this one for each part of the full run.
-  workflow_call:
-    inputs:
-      part:
-        type: string
-        required: true
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -17,7 +12,7 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 90
     container:
       # The tests use Debian's servers, and the test hosts are made from Debian's packages.
       image: debian:12
@@ -56,17 +51,12 @@ jobs:
           micromamba create --quiet --yes --prefix /opt/python --override-channels --channel conda-forge "python=$(cat .python-version)"
           echo /opt/python/bin >>"$GITHUB_PATH"
       - name: Run the checks
-        env:
-          PART: ${{ inputs.part }}
-          CI_FULL: ${{ inputs.part && '1' || '' }}
-          # Each night has other samples.
-          CI_SEED: ${{ inputs.part && github.run_number || 1 }}
-        run: .ci/run ${PART:+"$PART"}
+        run: .ci/run
       - name: Keep the reports of a failed run
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-${{ inputs.part || 'commit' }}
+          name: reports
           path: |
             ec2cluster-*/**/target/*-reports/*.txt
             ec2cluster-cli/target/hosts/*/*.log

@@ -39,19 +39,15 @@ final class Discovery {
         fields[0], module, Integer.parseInt(fields[1]), Set.of(fields[2].split(",", -1)));
   }
 
-  /** Fails for a class that neither Maven nor the ring would run. */
   static List<String> lines(TestPlan plan) {
     List<String> lines = new ArrayList<>();
     methodsByClass(plan)
         .forEach((name, methods) -> {
+          // A static nested class is a sample that its outer test launches.
           if (name.endsWith("Benchmark") || name.contains("$")) {
             return;
           }
-          if (!name.startsWith(TestClass.PACKAGE) || !name.matches(".*(Test|IT)")) {
-            throw new IllegalArgumentException(
-                "found tests in %s, which nothing runs: end its name with Test, IT or Benchmark"
-                    .formatted(name));
-          }
+          requireRun(name);
           List<TestIdentifier> longOnes = methods.stream().filter(Discovery::isLong).toList();
           if (!longOnes.isEmpty()) {
             lines.add(
@@ -63,6 +59,15 @@ final class Discovery {
           }
         });
     return lines;
+  }
+
+  /** Fails for a class that neither Maven nor the ring would run. */
+  static void requireRun(String name) {
+    if (!name.startsWith(TestClass.PACKAGE) || !name.matches(".*(Test|IT)")) {
+      throw new IllegalArgumentException(
+          "found tests in %s, which nothing runs: end its name with Test, IT or Benchmark"
+              .formatted(name));
+    }
   }
 
   /** A class may have methods of several engines, such as Jupiter's and jqwik's. */

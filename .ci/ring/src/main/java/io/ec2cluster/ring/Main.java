@@ -26,7 +26,7 @@ import java.util.function.ToLongFunction;
  * list                prints the fixed part and the slices of a lap
  * </pre>
  *
- * <p>WHAT is {@code fixed}, {@code slice}, {@code all}, or a name, which needs no package.
+ * <p>WHAT is {@code fixed}, {@code slice}, {@code ring}, or a name, which needs no package.
  */
 final class Main {
   private static final Path TURN = Path.of(".ci/turn");
@@ -89,7 +89,7 @@ final class Main {
     return switch (word) {
       case "fixed" -> ring.fixed();
       case "slice" -> ring.slice(turn);
-      case "all" -> ring.all();
+      case "ring" -> ring.takingTurns();
       default -> named(word);
     };
   }
@@ -99,7 +99,7 @@ final class Main {
         ring.all().stream().filter(entry -> ("." + entry.name()).endsWith("." + name)).toList();
     if (found.isEmpty()) {
       throw new IllegalArgumentException(
-          "found '%s': expected fixed, slice, all, or a name that '.ci/run list' shows"
+          "found '%s': expected fixed, slice, ring, or a name that '.ci/run list' shows"
               .formatted(name));
     }
     return found;

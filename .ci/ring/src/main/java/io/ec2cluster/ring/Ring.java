@@ -110,7 +110,7 @@ final class Ring {
     return chosen;
   }
 
-  private List<Entry> takingTurns() {
+  List<Entry> takingTurns() {
     return entries.stream().filter(entry -> !isFixed(entry)).toList();
   }
 
