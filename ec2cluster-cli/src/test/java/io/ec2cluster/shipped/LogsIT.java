@@ -115,7 +115,7 @@ class LogsIT {
   }
 
   @Test
-  void noPasswordIsSent() throws Exception {
+  void onlyWhatIsKnownToBeHarmlessIsSent() throws Exception {
     Files.writeString(
         folder.resolve("postgresql/a.log"),
         """
@@ -127,13 +127,21 @@ class LogsIT {
         [4] LOG:  duration: 1200.1 ms  statement: SELECT crypt('secret')
         [4] LOG:  duration: 1200.1 ms  execute <unnamed>: SELECT crypt('secret')
         [5] LOG:  parameter "primary_conninfo" changed to "host=a password=secret"
-        [6] FATAL:  password authentication failed for user "app"
+        2026-01-31 12:00:00.123 UTC [6] secret@app FATAL:  password authentication failed for user "secret"
+        [7] app@app ERROR:  no customer lives at secret street
+        [7] app@app HINT:  try secret street
+        [7] app@app WARNING:  database system has the card secret
+        [7] app@app LOG:  the card is secret
+        [8] ERROR:  could not extend file "secret": No space left on device
+        ERROR: [082]: WAL segment was not archived
         """);
     Files.writeString(
         folder.resolve("redis/a.log"), ">>> 'requirepass secret'\nredis://app:secret@host\n");
 
     assertThat(String.join("\n", send()))
         .doesNotContain("secret")
-        .contains("is ready", "syntax error", "1200.1 ms", "failed for user \"app\"", "@host");
+        .contains("is ready", "syntax error", "1200.1 ms", "@host", "No space left", "[082]")
+        .contains("2026-01-31 12:00:00.123 UTC [6] FATAL:  password authentication failed (hidden)")
+        .contains("[7] ERROR:  (hidden)");
   }
 }
