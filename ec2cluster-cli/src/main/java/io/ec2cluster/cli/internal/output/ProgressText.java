@@ -5,6 +5,7 @@ import io.ec2cluster.Report;
 import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.Report.StepReport;
 import io.ec2cluster.Time;
+import io.ec2cluster.internal.os.text.SafeText;
 import io.ec2cluster.internal.os.text.StepTitles;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -111,11 +112,11 @@ public final class ProgressText implements ProgressListener {
   @Override
   public void progress(String step, String message) {
     if (running.isEmpty()) {
-      line(message);
+      line(SafeText.lines(message));
       return;
     }
     // A message from a back end names its service and not the step that is waiting for it.
-    String text = running.get() + ": " + message;
+    String text = running.get() + ": " + SafeText.lines(message);
     if (terminal.interactive()) {
       printTransientLine(text);
     } else if (!message.equals(lastMessage) && isDue()) {
@@ -128,7 +129,9 @@ public final class ProgressText implements ProgressListener {
   @Override
   public void stepEnded(StepReport step) {
     endSilently();
-    String detail = step.detail().isBlank() ? "" : ": " + step.detail();
+    // What a step has left undone is said once, at the end.
+    boolean plain = step.detail().isBlank() || step.outcome() == StepOutcome.NOT_DONE;
+    String detail = plain ? "" : ": " + SafeText.lines(step.detail());
     line(
         colours.of(step.outcome(), lead(step))
             + " "

@@ -6,6 +6,7 @@ import io.ec2cluster.Report.StepOutcome;
 import io.ec2cluster.Report.StepReport;
 import io.ec2cluster.cli.internal.output.GlobalOptions.OutputForm;
 import io.ec2cluster.internal.os.json.JsonText;
+import io.ec2cluster.internal.os.text.SafeText;
 import io.ec2cluster.internal.os.text.StepTitles;
 import io.ec2cluster.spi.Query;
 import java.io.PrintWriter;
@@ -38,15 +39,15 @@ public final class ResultPrinter {
     if (form == OutputForm.JSON) {
       json(OperationResult.of(report));
     } else if (report.dryRun() && (report.outcome() == Outcome.DONE || !report.steps().isEmpty())) {
-      out.print(plan(report.steps()));
+      out.print(SafeText.lines(plan(report.steps())));
     }
     boolean brief = interactive && !verbose && !report.dryRun() && report.outcome() == Outcome.DONE;
     List<String> left = report.left();
     List<String> notes = report.notes().stream().filter(note -> !left.contains(note)).toList();
     printNotes(brief ? RoutineNotes.removedFrom(notes) : notes);
     if (report.outcome() == Outcome.DONE) {
-      err.println(report.conclusion().orElse(report.message()));
-      left.forEach(what -> err.println("ec2cluster: " + colours.alarm("not done:") + " " + what));
+      printMessage(report.conclusion().orElse(report.message()));
+      left.forEach(what -> complain("not done", what));
     } else {
       complain(report.outcome(), report.message());
     }
@@ -109,17 +110,18 @@ public final class ResultPrinter {
 
   /** Prints problems that do not stop the command. */
   public void warn(List<String> warnings) {
-    warnings.forEach(warning -> err.println(colours.alarm("warning:") + " " + warning));
+    warnings.forEach(
+        warning -> err.println(colours.alarm("warning:") + " " + SafeText.lines(warning)));
   }
 
   /** Prints what a person should know about a result. */
   public void printNotes(List<String> notes) {
-    notes.forEach(note -> err.println("note: " + note));
+    notes.forEach(note -> printMessage("note: " + note));
   }
 
   /** Prints a message for a person. */
   public void printMessage(String message) {
-    err.println(message);
+    err.println(SafeText.lines(message));
   }
 
   /** Prints a question, and leaves the cursor behind it. */
@@ -129,7 +131,11 @@ public final class ResultPrinter {
   }
 
   private void complain(Outcome outcome, String message) {
-    err.println("ec2cluster: " + colours.alarm(ResultText.of(outcome) + ":") + " " + message);
+    complain(ResultText.of(outcome), message);
+  }
+
+  private void complain(String kind, String message) {
+    err.println("ec2cluster: " + colours.alarm(kind + ":") + " " + SafeText.lines(message));
   }
 
   private void printData(String text) {

@@ -1,8 +1,12 @@
 package io.ec2cluster.internal.os.text;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /** Makes text from outside safe to display: no control characters, and limited in length. */
 public final class SafeText {
   private static final int LONGEST = 60;
+  private static final Pattern CELL = Pattern.compile("[^\\n\\t]+");
 
   private SafeText() {}
 
@@ -14,6 +18,11 @@ public final class SafeText {
   /** The text without quotes, at full length. */
   public static String printable(String text) {
     return plain(text, Integer.MAX_VALUE);
+  }
+
+  /** The same for a message of several lines, which keeps its line breaks and tabs. */
+  public static String lines(String text) {
+    return CELL.matcher(text).replaceAll(cell -> Matcher.quoteReplacement(printable(cell.group())));
   }
 
   /** The text without quotes, shortened to a maximum length. */
