@@ -111,6 +111,19 @@ class PostgresRecoveryIT {
   }
 
   @Test
+  void noBackupIsTakenThatADatabasesNameWouldSpoil() {
+    backed.found(first);
+    nodes.sql(first, "CREATE DATABASE \"a\\b\n\"");
+
+    String refusal = nodes.run(first, "backup", "now").expect(3).text("message");
+
+    assertThat(backed.ids(first)).hasSize(1);
+    nodes.sql(first, refusal.replaceAll(".*(ALTER DATABASE .* a_new_name).*", "$1"));
+    nodes.run(first, "backup", "now").expect(0);
+    nodes.run(first, "backup", "verify").expect(0);
+  }
+
+  @Test
   void damagedPagesAreReported() throws IOException {
     backed.found(first);
     nodes.sql(first, "CREATE TABLE big AS SELECT n, md5(n::text) FROM generate_series(1, 5000) n");

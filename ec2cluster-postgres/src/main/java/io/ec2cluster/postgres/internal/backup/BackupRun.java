@@ -3,6 +3,7 @@ package io.ec2cluster.postgres.internal.backup;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ObjectArrays;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Backups.Request;
@@ -20,8 +21,16 @@ record BackupRun(Server server, Request request, StepContext step) {
 
   private static final int WARNINGS_SHOWN = 5;
 
+  /** Each such name, as SQL can write it. pgBackRest makes it a key in a file of lines. */
+  private static final String NAMES_WITH_LINE_BREAK =
+      """
+      SELECT 'U&' || replace(replace(quote_ident(datname), chr(92), repeat(chr(92), 2)), chr(10), chr(92) || '000A')
+      FROM pg_database WHERE strpos(datname, chr(10)) > 0;
+      """;
+
   /** Also writes the note {@link Archive#CONTROL}, with a full backup or if it is missing. */
   void take(Stanza before, boolean hasControl) throws InterruptedException {
+    requireReadableManifest();
     PgBackRest program = new PgBackRest(server);
     Duration keep = server.context().settings().backup().keep();
     boolean full =
@@ -56,6 +65,16 @@ record BackupRun(Server server, Request request, StepContext step) {
     }
     if (exceptions) {
       expire(after, keep);
+    }
+  }
+
+  /** Such a backup would seem whole, and let the last good one expire. */
+  private void requireReadableManifest() throws InterruptedException {
+    List<List<String>> names = server.sql().rows(NAMES_WITH_LINE_BREAK);
+    if (!names.isEmpty()) {
+      throw new RefusedException(
+          "the name of a database has a line break, and pgBackRest cannot restore a backup with such a name. Run ALTER DATABASE %s RENAME TO a_new_name, and then 'ec2cluster backup now'"
+              .formatted(names.getFirst().getFirst()));
     }
   }
 
