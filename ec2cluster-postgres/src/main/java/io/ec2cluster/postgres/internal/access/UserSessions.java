@@ -36,6 +36,8 @@ final class UserSessions {
       WHERE usename = ANY (%s) AND pid <> pg_backend_pid() AND coalesce(%s, NOT rolsuper)
       """;
 
+  private static final String LISTENS = "SELECT 1 WHERE current_setting('listen_addresses') <> '';";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(10);
 
@@ -51,7 +53,8 @@ final class UserSessions {
 
   /** Call this on the primary, after the change is committed. */
   void endEverywhere(List<String> users, StepContext step) throws InterruptedException {
-    if (users.isEmpty()) {
+    // A server that is being restored listens nowhere, and the other members have other data.
+    if (users.isEmpty() || server.sql().rows(LISTENS).isEmpty()) {
       return;
     }
     server

@@ -10,6 +10,7 @@ import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.internal.primary.steps.RoleRecords;
 import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.postgres.internal.access.RestoredUsers;
 import io.ec2cluster.postgres.internal.backup.ScratchServer.Purpose;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
@@ -310,6 +311,10 @@ public final class PostgresBackups implements Backups, Backups.Tables {
         if (copy) {
           RestoredCopyIsolation.apply(scratch.server(), step);
         }
+        // The latest state of a sound primary has today's users.
+        if (time.isPresent() || !source.sound()) {
+          RestoredUsers.apply(scratch.server(), step);
+        }
       });
       scratch.finish();
       if (copy) {
@@ -332,6 +337,9 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   private Source source(String location, Optional<Instant> time) throws InterruptedException {
     new StagedDataDirectory(servers.get()).requireNoMountPoint();
     program().require();
+    if (time.isPresent()) {
+      RestoredUsers.requireKnown(servers.get());
+    }
     boolean sound = flushed && ruin().isEmpty();
     Generations generations = generations(location);
     Stanza stanza = generations.at(time);
