@@ -231,7 +231,7 @@ END
 configure_redis() {
   echo '  sentinel: {listen: "0.0.0.0:26379"}' >>"$etc/config.yaml"
   echo '  settings: {maxmemory: 60%}' >>"$etc/initial.yaml"
-  [ "$replicas_expected" = 0 ] || echo "  replicas-expected: $replicas_expected" >>"$etc/initial.yaml"
+  echo "  replicas-expected: $replicas_expected" >>"$etc/initial.yaml"
 }
 
 configure_etcd() {

@@ -15,6 +15,7 @@ import io.ec2cluster.doctor.Inspection;
 import io.ec2cluster.host.Machine;
 import io.ec2cluster.internal.agent.Agent;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.backup.BackedUpConfig;
 import io.ec2cluster.internal.cloud.aws.client.AwsLibraries;
 import io.ec2cluster.internal.cloud.metadata.MetadataFile;
 import io.ec2cluster.internal.commands.backup.BackupOperations;
@@ -50,6 +51,7 @@ import io.ec2cluster.internal.store.leader.ElectionBuilder;
 import io.ec2cluster.internal.store.leader.ElectionParticipant;
 import io.ec2cluster.metadata.MetadataSource;
 import io.ec2cluster.role.LeaseCheckOptions;
+import io.ec2cluster.role.RestoreOptions;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Cloud;
 import io.ec2cluster.spi.Commands;
@@ -144,7 +146,10 @@ public final class Ec2Cluster implements AutoCloseable {
               .formatted(settings.engine().orElseThrow()));
     }
     return new SharedConfig(
-        own, engine, OperationRun.contextWithoutEngine(settings, cloud, inputs));
+        own,
+        engine,
+        OperationRun.contextWithoutEngine(settings, cloud, inputs),
+        () -> BackedUpConfig.read(newRun(engine, "view", Optional.empty()).context()));
   }
 
   private Ec2Cluster(Ec2Cluster original, String engine, Map<String, Record> engineSettings) {
@@ -306,7 +311,7 @@ public final class Ec2Cluster implements AutoCloseable {
     Optional<Configuration> inForce;
     try {
       inForce =
-          operation.equals("init") && !dryRun && shared(module).isPresent()
+          !dryRun && shared(module).filter(config -> starts(operation, options, config)).isPresent()
               ? shared.map(config -> config.refresh(warnings::add))
               : inForce(module, operation);
     } catch (Ec2ClusterException unknown) {
@@ -634,6 +639,14 @@ public final class Ec2Cluster implements AutoCloseable {
           "cluster-config: found it with settings that were given in code, expected .configuration(…) alone: the stored keys are merged with those of a file");
     }
     return shared;
+  }
+
+  /** Whether the operation starts this node, which takes its copy of the configuration first. */
+  private static boolean starts(String operation, Record options, SharedConfig config) {
+    return operation.equals("init")
+        || (options instanceof RestoreOptions restore
+            && restore.into().isEmpty()
+            && config.copy().find().isEmpty());
   }
 
   /** The file with the cluster's configuration; empty where the settings as given are in force. */

@@ -24,7 +24,9 @@ public record BackupSettings(
         Map<String, Secret> secretOptions,
     @Setting("the time of day of a backup, in UTC, such as \"03:00\"; unset: any")
         Optional<String> at,
-    @Setting("how often an agent proves that the backups restore, such as 7d; unset: never")
+    @Setting(
+            value = "how often an agent proves that the backups restore; 0s: never",
+            defaultValue = "7d")
         Optional<Duration> verifyEvery) {
 
   private static final Pattern OPTION = Pattern.compile("[a-z][a-z0-9-]*");
@@ -61,12 +63,13 @@ public record BackupSettings(
           "found it beside an 'every' of %s, expected one of whole days, or one that divides a day, such as 6h"
               .formatted(every));
     }
+    verifyEvery = verifyEvery.filter(interval -> !interval.isZero());
     if (verifyEvery.isPresent() && verifyEvery.get().toSeconds() < 1) {
       throw new InvalidSettingException(
           "verify-every",
           "found "
               + verifyEvery.get()
-              + ", expected 1s or more, such as 7d. To verify never, remove it");
+              + ", expected 1s or more, such as 7d. To verify never, set 0s");
     }
     at = at.map(text -> Strings.padStart(text, "00:00".length(), '0'));
     options.forEach((name, value) -> check("options", name, value));
@@ -83,7 +86,7 @@ public record BackupSettings(
         Map.of(),
         Map.of(),
         Optional.empty(),
-        Optional.empty());
+        Optional.of(Duration.ofDays(7)));
   }
 
   private static void check(String key, String name, String value) {

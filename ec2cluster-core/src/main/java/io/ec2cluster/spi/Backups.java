@@ -242,6 +242,14 @@ public interface Backups {
     take(step);
   }
 
+  /**
+   * The steps that keep the primary's clients from writing until the engine stops, so that the
+   * backup before a shutdown has everything. None by default, for an engine that archives a log.
+   */
+  default List<Step> holdWrites() {
+    return List.of();
+  }
+
   /** Why the running primary's log does not reach the repository; empty by default. */
   default Optional<String> archiveProblem() throws InterruptedException {
     return Optional.empty();

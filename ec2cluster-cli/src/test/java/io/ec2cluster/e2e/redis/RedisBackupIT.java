@@ -28,11 +28,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** {@code backup} and {@code restore} with real Redis servers. */
 @Tag("ci")
@@ -94,6 +97,59 @@ class RedisBackupIT {
 
       assertThat(nodes.ask(first, "GET", "key")).isEqualTo("wanted");
       assertThat(nodes.zone()).contains("v=2", "state=published");
+    }
+  }
+
+  @Test
+  void aShutdownLeavesEveryConfirmedWriteInTheBackups() throws Exception {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node gone = inFolder(nodes, 11);
+      nodes.run(gone, "init").expect(0);
+      nodes.run(gone, "backup", "now").expect(0);
+      nodes.await(gone, "1", "INCR", "confirmed");
+      FutureTask<Long> writer = new FutureTask<>(() -> countUntilTheEnd(nodes, gone));
+      new Thread(writer).start();
+
+      nodes.run(gone, "leave", "--last").expect(0);
+
+      MoreFiles.deleteDirectoryContents(nodes.folder().resolve("cloud/zone"));
+      Node next = inFolder(nodes, 12);
+      nodes.run(next, "restore", "--to", "latest").expect(0);
+      assertThat(writer.get()).isGreaterThan(1);
+      assertThat(nodes.ask(next, "GET", "confirmed")).isEqualTo(writer.get().toString());
+    }
+  }
+
+  private static long countUntilTheEnd(RedisNodes nodes, Node node) throws InterruptedException {
+    long confirmed = 0;
+    try (Jedis client = new Jedis(node.address(), nodes.port(), 0)) {
+      client.auth(RedisConnection.PASSWORD);
+      while (true) {
+        confirmed = client.incr("confirmed");
+        Thread.sleep(10);
+      }
+    } catch (JedisConnectionException _) {
+      return confirmed;
+    }
+  }
+
+  @Test
+  void aShutdownWithoutALastBackupSaysSo() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node node = inFolder(nodes, 11);
+      nodes.run(node, "init").expect(0);
+      nodes.await(node, "OK", "SET", "key", "kept");
+      Path backups = nodes.folder().resolve("backups");
+      Path away = Files.move(backups, backups.resolveSibling("away"));
+
+      assertThat(nodes.run(node, "leave", "--last").expect(10).output())
+          .contains("may lack the latest state", "'ec2cluster init'");
+
+      Files.move(away, backups);
+      nodes.run(node, "init").expect(0);
+      assertThat(nodes.ask(node, "GET", "key")).isEqualTo("kept");
+      nodes.run(node, "leave", "--last").expect(0);
+      assertThat(backups).isDirectoryContaining("glob:**.rdb");
     }
   }
 

@@ -7,6 +7,7 @@ import io.ec2cluster.agent.Task;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.internal.agent.actions.TaskScheduler;
 import io.ec2cluster.internal.agent.backup.BackupLoop;
+import io.ec2cluster.internal.agent.backup.ConfigBackupLoop;
 import io.ec2cluster.internal.agent.backup.TrialRestoreScheduler;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.Health;
@@ -228,6 +229,12 @@ public final class Agent {
         loops.add(
             new Worker.Loop(
                 engine.id() + " repository", backups::check, () -> time.sleep(BACKUP_TICK)));
+        if (settings.clusterConfig().isPresent()) {
+          ConfigBackupLoop config = new ConfigBackupLoop(engine, role.endPoints(), log, time);
+          loops.add(
+              new Worker.Loop(
+                  engine.id() + " config backup", config::act, () -> time.sleep(BACKUP_TICK)));
+        }
         if (settings.backup().verifyEvery().isPresent()) {
           TrialRestoreScheduler trials =
               new TrialRestoreScheduler(engine, role.endPoints(), log, time, backups::refresh);

@@ -34,6 +34,9 @@ import java.util.Set;
 public record BackupRepository(OperationContext context, Backups backups, String to) {
   public static final String NO_OVERRIDE = "nothing overrides this";
 
+  /** The lock that a backup holds. */
+  public static final String LOCK = "backup";
+
   /** Empty if backups are off, or the engine has none. */
   public static Optional<BackupRepository> find(OperationContext context) {
     return context
@@ -148,7 +151,7 @@ public record BackupRepository(OperationContext context, Backups backups, String
   }
 
   /**
-   * Takes a backup. The caller holds the lock "backup". A failure is noted for {@code status}.
+   * Takes a backup. The caller holds the {@link #LOCK}. A failure is noted for {@code status}.
    *
    * @param keep whether it does not expire
    * @param ifDue the role record, if the backup is wanted only when one is due
@@ -164,10 +167,14 @@ public record BackupRepository(OperationContext context, Backups backups, String
         return;
       }
       requireWriter(before);
+      if (before.backups().isEmpty()) {
+        BackedUpConfig.offer(this, before);
+      }
       backups.take(before.next(keep), step);
       if (before.writer().isEmpty()) {
         claim();
       }
+      BackedUpConfig.update(this, before);
       if (keep) {
         String id = list().catalog().last().orElseThrow().id();
         noteKept(Sets.union(before.kept(), Set.of(id)));

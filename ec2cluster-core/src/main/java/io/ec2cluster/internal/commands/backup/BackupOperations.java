@@ -37,7 +37,6 @@ import java.util.Optional;
 
 /** The commands for backups. None of them keeps the node's lock while it moves data. */
 public final class BackupOperations {
-  private static final String LOCK = "backup";
   private static final Duration BACKUP_TIMEOUT = Duration.ofDays(1);
   private static final int NOT_RESTORABLE = 10;
 
@@ -202,7 +201,7 @@ public final class BackupOperations {
     NodeLock lock =
         free.isPresent()
             ? free.get()
-            : repository.awaitLock(Optional.of(LOCK), BACKUP_TIMEOUT, step);
+            : repository.awaitLock(Optional.of(BackupRepository.LOCK), BACKUP_TIMEOUT, step);
     try (lock) {
       repository.take(keep, ifDue, free.isPresent() ? listed : Optional.empty(), step);
     }
@@ -223,7 +222,7 @@ public final class BackupOperations {
 
   private static Optional<NodeLock> tryLock(BackupRepository repository) {
     try {
-      return Optional.of(repository.lock(LOCK));
+      return Optional.of(repository.lock(BackupRepository.LOCK));
     } catch (RefusedException held) {
       return Optional.empty();
     }

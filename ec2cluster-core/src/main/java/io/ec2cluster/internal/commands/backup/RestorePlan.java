@@ -4,6 +4,7 @@ import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
+import io.ec2cluster.internal.backup.BackedUpConfig;
 import io.ec2cluster.internal.backup.BackupHealth;
 import io.ec2cluster.internal.backup.BackupRepository;
 import io.ec2cluster.internal.backup.Inventory;
@@ -21,6 +22,9 @@ import io.ec2cluster.internal.primary.steps.EnginePresence;
 import io.ec2cluster.internal.primary.steps.LocalCandidate;
 import io.ec2cluster.internal.primary.steps.PoolMembers;
 import io.ec2cluster.internal.primary.steps.ServerStatus;
+import io.ec2cluster.internal.store.config.ConfigStore;
+import io.ec2cluster.internal.store.config.NodeCopy;
+import io.ec2cluster.internal.store.config.SharedConfig;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.OwnerLife;
@@ -78,6 +82,9 @@ final class RestorePlan {
   /** The epoch and the target of a restore that this node has begun and not finished. */
   private final StateFile unfinished;
 
+  /** The version of the cluster's configuration whose users the restored data gets. */
+  private final Optional<Long> configured;
+
   private final List<NodeLock> locks = new ArrayList<>();
   private Optional<RoleRecord> record;
   private Optional<Inventory> listed = Optional.empty();
@@ -99,6 +106,7 @@ final class RestorePlan {
     this.time = options.time();
     this.target = time.map(Instant::toString).orElse("latest");
     this.unfinished = NodeFile.RESTORE.of(context);
+    this.configured = configVersion();
     this.record = reset.record();
   }
 
@@ -175,6 +183,7 @@ final class RestorePlan {
               + loss.get()
               + ". Nothing was changed; add --accept-data-loss if you mean that");
     }
+    List<String> lacking = usersLeftOut(source);
     List<Step> fetching = new ArrayList<>();
     if (flushes) {
       fetching.add(
@@ -227,7 +236,21 @@ final class RestorePlan {
                   backups.install(step);
                   new DataEpoch(context).write(record.orElseThrow().epoch());
                   loss.ifPresent(lost -> step.note("discarded: " + lost));
+                  lacking.forEach(step::notDone);
                 }));
+  }
+
+  /** Of a new cluster whose configuration comes from the backups too. */
+  private List<String> usersLeftOut(Inventory source) {
+    Optional<String> store = context.settings().clusterConfig();
+    Optional<String> text = BackedUpConfig.in(source);
+    if (store.isEmpty()
+        || text.isEmpty()
+        || source.location().equals(repository.to())
+        || ConfigStore.at(store.get(), context).read().pointer().current().isPresent()) {
+      return List.of();
+    }
+    return SharedConfig.inherit(text.get(), engine.id(), context).warnings();
   }
 
   private Step roomForCopy(Backup backup) {
@@ -384,7 +407,15 @@ final class RestorePlan {
         .action(step -> {
           locks.add(repository.awaitLock(Optional.empty(), LOCK_TIMEOUT, step));
           reset.require();
+          if (!configVersion().equals(configured)) {
+            throw new RefusedException(
+                "the cluster's configuration has changed meanwhile, so the restored data may have users that were removed. The cluster is unchanged: run this again");
+          }
         });
+  }
+
+  private Optional<Long> configVersion() {
+    return NodeCopy.state(context).map(state -> state.version().number());
   }
 
   private void mark(StepContext step) throws InterruptedException {

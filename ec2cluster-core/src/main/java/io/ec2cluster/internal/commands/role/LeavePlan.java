@@ -8,6 +8,8 @@ import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.backup.BackupRepository;
+import io.ec2cluster.internal.backup.LastBackup;
 import io.ec2cluster.internal.os.text.Durations;
 import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.Site;
@@ -318,6 +320,7 @@ final class LeavePlan {
                 .description(
                     "Check once more for replicas of this primary and members of the replica pool")
                 .action(step -> requireLast()))
+        .steps(lastBackup(record))
         .steps(drain(false))
         .steps(node.stop())
         // The agent starts the pooler again for as long as the server runs.
@@ -332,6 +335,14 @@ final class LeavePlan {
               .action(step -> MemberNames.of(context).remove()));
     }
     plan.step(noMember());
+  }
+
+  private List<Step> lastBackup(RoleRecord record) {
+    return BackupRepository.find(context)
+        .filter(_ -> RolePhase.isPublished(record))
+        .map(LastBackup::new)
+        .map(last -> last.steps(node.probe().running() != Probe.Running.NO))
+        .orElse(List.of());
   }
 
   private Step dissolving() {

@@ -7,6 +7,7 @@ import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.Configuration;
 import io.ec2cluster.config.SharedKey;
 import io.ec2cluster.internal.os.file.TextFile;
+import io.ec2cluster.internal.os.password.Passwords;
 import io.ec2cluster.internal.settings.ConfigChange;
 import io.ec2cluster.internal.settings.ConfigurationFile;
 import io.ec2cluster.internal.settings.SharedKeys;
@@ -44,6 +45,7 @@ public final class SharedConfig {
   private final String location;
   private final Supplier<ConfigStore> store;
   private final NodeCopy copy;
+  private final Supplier<Optional<ConfigVersion>> inherited;
   private volatile Optional<Bound> last = Optional.empty();
   private volatile Optional<String> unfit = Optional.empty();
 
@@ -60,12 +62,31 @@ public final class SharedConfig {
    * @param context one with the settings of that file alone
    */
   public SharedConfig(Configuration own, EngineModule engine, OperationContext context) {
+    this(own, engine, context, Optional::empty);
+  }
+
+  /**
+   * The same for a machine that may be a node of a cluster that starts from backups.
+   *
+   * @param backedUp reads the configuration that the backups hold
+   */
+  public SharedConfig(
+      Configuration own,
+      EngineModule engine,
+      OperationContext context,
+      Supplier<Optional<String>> backedUp) {
     this.own = own;
     this.engine = engine;
     this.context = context;
     this.location = own.cluster().clusterConfig().orElseThrow();
     this.store = Suppliers.memoize(() -> ConfigStore.at(location, context));
     this.copy = new NodeCopy(context, location);
+    this.inherited =
+        Suppliers.memoize(() ->
+            backedUp
+                .get()
+                .map(text -> inherit(text, engine.id(), context).text())
+                .map(ConfigVersion::initial));
   }
 
   /** Whether an engine has a configuration that its members share. */
@@ -102,9 +123,30 @@ public final class SharedConfig {
     }
   }
 
-  /** Version 0, if this machine has its file. */
+  /** Version 0: that of the backups in {@code backup.from}, or else this machine's file. */
   public Optional<ConfigVersion> initial() {
-    return own.cluster().clusterConfigInitial().map(SharedConfig::read).map(ConfigVersion::initial);
+    return ofBackups().or(() -> initialText(context).map(ConfigVersion::initial));
+  }
+
+  /** A node reads the backups once. Its copy has the result from then on. */
+  private Optional<ConfigVersion> ofBackups() {
+    if (own.cluster().backup().from().isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<CopyState> held = copy.find();
+    return held.isPresent()
+        ? held.map(CopyState::version).filter(InheritedConfig::is)
+        : inherited.get();
+  }
+
+  /** What a cluster with the settings of this context makes of a configuration in backups. */
+  public static InheritedConfig inherit(String text, String engine, OperationContext context) {
+    return InheritedConfig.of(
+        engine, text, initialText(context).orElse(""), new Passwords(context));
+  }
+
+  private static Optional<String> initialText(OperationContext context) {
+    return context.settings().clusterConfigInitial().map(SharedConfig::read);
   }
 
   /**
@@ -131,6 +173,9 @@ public final class SharedConfig {
 
   /** The same with a version. */
   public Configuration bind(ConfigVersion version) {
+    if (InheritedConfig.is(version)) {
+      return bind("the configuration in the backups", version.text());
+    }
     Optional<Path> initial = own.cluster().clusterConfigInitial();
     return bind(
         version.number() == 0 && initial.isPresent()

@@ -11,6 +11,7 @@ import io.ec2cluster.redis.internal.server.AcceptedData;
 import io.ec2cluster.redis.internal.server.MoveAside;
 import io.ec2cluster.redis.internal.server.PersistenceFiles;
 import io.ec2cluster.redis.internal.server.Server;
+import io.ec2cluster.redis.internal.server.WritePause;
 import io.ec2cluster.redis.internal.steps.SettingsSteps;
 import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.Backups.Backup;
@@ -18,11 +19,13 @@ import io.ec2cluster.spi.Backups.Catalog;
 import io.ec2cluster.spi.Backups.DamageException;
 import io.ec2cluster.spi.Backups.Request;
 import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -84,6 +87,11 @@ public final class SnapshotBackups implements Backups {
     } catch (EnvironmentException failure) {
       step.notDone("old snapshots are still there: " + failure.getMessage());
     }
+  }
+
+  @Override
+  public List<Step> holdWrites() {
+    return List.of(new WritePause(server.get()).untilStop());
   }
 
   @Override
