@@ -59,6 +59,7 @@ class ResultTest {
               "notes" : [
                 "the pool is empty"
               ],
+              "left" : [ ],
               "problems" : [ ],
               "answer" : null
             }

@@ -212,7 +212,7 @@ public final class PoolerPause {
       // All at once, or the clients of the first would also wait for the others.
       Parallel.forAll(
               poolers, poolers.size(), pooler -> pause(pooler, required), any -> false, CANCELLING)
-          .forEach(failure -> failure.ifPresent(step::notDone));
+          .forEach(failure -> failure.ifPresent(step::skipped));
     } finally {
       // The agent may have ended an overdue pause meanwhile, and has to end this one again.
       if (file.find().isEmpty() || isOverdue()) {

@@ -57,7 +57,7 @@ final class RepointReplicas {
           if (OtherNode.isReachable(context.settings())) {
             call(behind(primary.get(), returning.get()).orElse(List.of()), step);
           }
-          report(primary.get(), returning.get(), step, step::notDone);
+          report(primary.get(), returning.get(), step, step::skipped);
         });
   }
 

@@ -119,7 +119,7 @@ public final class UnarchivedWal {
         : List.of(
             Step.named("archive the kept log")
                 .description("Send what this node could not archive when it was the primary")
-                .action(step -> sendKept(step).ifPresent(step::notDone)));
+                .action(step -> sendKept(step).ifPresent(step::skipped)));
   }
 
   private Command push(Path file) {
