@@ -178,4 +178,16 @@ public interface Maintenance {
   default Optional<ServerCertificate> certificate() {
     return Optional.empty();
   }
+
+  /**
+   * What this running replica lacks of the software that the data needs, such as an extension, and
+   * what to do. Such a node is not promoted, and {@code status} names it. {@link
+   * EngineNode#unfitForReaders} has to give the same reason. Empty if that is not known, and by
+   * default.
+   *
+   * @param fresh whether to look now. Otherwise the answer has to be quick, and may be a minute old
+   */
+  default Optional<String> missingSoftware(boolean fresh) {
+    return Optional.empty();
+  }
 }

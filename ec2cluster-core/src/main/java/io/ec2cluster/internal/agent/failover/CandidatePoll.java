@@ -8,6 +8,7 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.Report;
 import io.ec2cluster.internal.agent.common.AgentLog;
 import io.ec2cluster.internal.agent.common.ManagedEngine;
+import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.health.members.MemberFacts;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.threads.TimeLimit;
@@ -54,6 +55,7 @@ final class CandidatePoll {
 
   private final TimeLimiter calls = new TimeLimiter();
   private final ManagedEngine engine;
+  private final Samples samples;
   private final String self;
   private final ExecutorService threads;
   private final AgentLog log;
@@ -77,9 +79,10 @@ final class CandidatePoll {
   private volatile Optional<PoolMembers> pool = Optional.empty();
   private volatile Optional<Position> position = Optional.empty();
 
-  CandidatePoll(ManagedEngine engine, String self, ExecutorService threads, AgentLog log) {
+  CandidatePoll(ManagedEngine engine, Samples samples, ExecutorService threads, AgentLog log) {
     this.engine = engine;
-    this.self = self;
+    this.samples = samples;
+    this.self = samples.self();
     this.threads = threads;
     this.log = log;
   }
@@ -137,7 +140,9 @@ final class CandidatePoll {
         : PrimaryAdmission.judge(
                 Cause.HANDOVER,
                 Moment.BEFORE_CLAIM,
-                new AdmissionFacts(self, own).withRecord(offered))
+                new AdmissionFacts(self, own)
+                    .withMissingSoftware(samples.missingSoftware())
+                    .withRecord(offered))
             .isEmpty();
   }
 
@@ -232,6 +237,7 @@ final class CandidatePoll {
     Member old = Members.of(record.owner());
     AdmissionFacts facts =
         new AdmissionFacts(self, own)
+            .withMissingSoftware(samples.missingSoftware())
             .withRecord(record)
             .withHeartbeat(free)
             .withAnswers(() -> ask(node, othersThan(old.instanceId(), free), old));

@@ -12,6 +12,7 @@ import io.ec2cluster.internal.agent.monitor.MemberSampler;
 import io.ec2cluster.internal.agent.monitor.PrimaryTerm;
 import io.ec2cluster.internal.agent.monitor.ReplicaSample;
 import io.ec2cluster.internal.agent.monitor.Samples;
+import io.ec2cluster.internal.agent.rules.ServerState;
 import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.internal.os.threads.TimeLimiter;
 import io.ec2cluster.internal.primary.failover.AgentClient;
@@ -78,6 +79,7 @@ final class PeerAgents implements Peers {
   private final TimeLimiter calls = new TimeLimiter();
   private final AbsentCandidates absent;
   private final CandidatePoll comparison;
+  private final CandidacyLog reasons;
 
   /** The minimum position of the nodes last found fit; empty to keep that of the last heartbeat. */
   private Optional<Position> minimumPosition = Optional.empty();
@@ -108,7 +110,8 @@ final class PeerAgents implements Peers {
     this.time = engine.context().time();
     this.log = log;
     this.absent = new AbsentCandidates(engine.context(), samples, commits, this::isAnyRestarting);
-    this.comparison = new CandidatePoll(engine, samples.self(), threads, log);
+    this.reasons = new CandidacyLog(members, time, log);
+    this.comparison = new CandidatePoll(engine, samples, threads, log);
   }
 
   CandidatePoll comparison() {
@@ -160,6 +163,10 @@ final class PeerAgents implements Peers {
     addresses.putAll(fit);
     Set<String> present =
         samples.term().map(term -> term.candidatesAmong(fit.keySet())).orElse(Set.of());
+    samples
+        .term()
+        .filter(term -> samples.lastState() == ServerState.PRIMARY)
+        .ifPresent(term -> reasons.update(term, present));
     if (present.isEmpty()) {
       return kept();
     }

@@ -49,6 +49,10 @@ public final class PeerAnswers {
       return Health.no(
           "cannot take over until 'ec2cluster lease move --to table' has moved the role record");
     }
+    Optional<String> missing = samples.missingSoftware();
+    if (missing.isPresent()) {
+      return Health.no("cannot take over: " + missing.get());
+    }
     if (missesRestore()) {
       return Health.no("cannot take over: its data is from before the restore");
     }

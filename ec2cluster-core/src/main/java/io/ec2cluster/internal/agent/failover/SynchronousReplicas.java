@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -282,6 +283,9 @@ final class SynchronousReplicas implements SynchronousCommits {
       }
       time.sleep(PAUSE);
     }
+    warn(
+        "no further replica becomes a failover candidate until %d of %s have all earlier commits"
+            .formatted(enough, new TreeSet<>(instanceIds)));
     return false;
   }
 

@@ -54,6 +54,7 @@ public final class MemberSampler {
   private Optional<Roster> asked = Optional.empty();
   private long askedAt;
   private volatile Map<String, Member> fit = Map.of();
+  private volatile Map<String, String> unfit = Map.of();
   private volatile Optional<Map<String, Member>> alive = Optional.empty();
   private volatile Optional<Map<String, Member>> inherited = Optional.empty();
 
@@ -70,6 +71,11 @@ public final class MemberSampler {
   /** The members that could take over, by their ids, as last seen. */
   public Map<String, Member> fit() {
     return fit;
+  }
+
+  /** Why the other members of the pool could not take over, by their ids, as last seen. */
+  public Map<String, String> unfit() {
+    return unfit;
   }
 
   /** The members that answered, fit or not; empty until they have been asked. */
@@ -104,6 +110,7 @@ public final class MemberSampler {
   public void round() {
     Optional<RoleRecord> record = samples.record();
     if (record.isEmpty() || !samples.isPublished(record.get())) {
+      unfit = Map.of();
       fit = Map.of();
       alive = Optional.empty();
       sampledAt = Optional.empty();
@@ -136,6 +143,12 @@ public final class MemberSampler {
       alive = Optional.of(members(rows, TakeoverEligibility.Row::alive));
       Set<String> before = fit.keySet();
       fit = members(rows, row -> row.whyNot().isEmpty());
+      unfit =
+          rows.stream()
+              .filter(row -> row.whyNot().isPresent())
+              .collect(
+                  ImmutableMap.toImmutableMap(
+                      TakeoverEligibility.Row::node, row -> row.whyNot().orElseThrow()));
       if (!before.containsAll(fit.keySet())) {
         samples.leaseWanted().raise();
       }

@@ -47,6 +47,7 @@ public final class Samples {
   private volatile BackupHealth backups = BackupHealth.NONE;
   private volatile Optional<DiskSampler.Sample> disks = Optional.empty();
   private volatile Optional<CopyState> config = Optional.empty();
+  private volatile Optional<String> missingSoftware = Optional.empty();
   private boolean readingFailed;
 
   public Samples(String engine, String cluster, String self) {
@@ -124,6 +125,15 @@ public final class Samples {
 
   public void disks(DiskSampler.Sample now) {
     disks = Optional.of(now);
+  }
+
+  /** What this replica was last seen to lack of the software that the data needs. */
+  public Optional<String> missingSoftware() {
+    return missingSoftware;
+  }
+
+  void missingSoftware(Optional<String> now) {
+    missingSoftware = now;
   }
 
   public Counters counters() {

@@ -302,6 +302,14 @@ public final class ServerSampler {
   }
 
   private void keep(EngineNode node, ServerStatus status, ServerState state, long begun) {
+    if (state.isUp()) {
+      samples.missingSoftware(
+          status
+              .unfit()
+              .filter(any -> state == ServerState.REPLICA)
+              .flatMap(any -> node.maintenance())
+              .flatMap(server -> server.missingSoftware(false)));
+    }
     Optional<Role> crashedAs = state == ServerState.CRASHED ? madeFor(node) : Optional.empty();
     keep(status, state, crashedAs, begun);
   }

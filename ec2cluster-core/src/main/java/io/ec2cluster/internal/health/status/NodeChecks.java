@@ -55,6 +55,7 @@ public final class NodeChecks {
     String on = "on " + context.cloud().metadata().instanceId() + " ";
     return Stream.<Supplier<List<HealthFinding>>>of(
             node::nodeFindings,
+            this::software,
             this::secrets,
             this::dns,
             primary ? this::backups : List::of,
@@ -71,6 +72,15 @@ public final class NodeChecks {
       return List.of(
           HealthCheck.NOT_CHECKED.saying("a check could not be made: " + unknown.getMessage()));
     }
+  }
+
+  private List<HealthFinding> software() {
+    return node.maintenance().flatMap(server -> server.missingSoftware(false)).stream()
+        .map(why ->
+            HealthCheck.REPLICA_UNFIT
+                .saying("the replica gets neither readers nor the role, because " + why)
+                .about(context.cloud().metadata().instanceId()))
+        .toList();
   }
 
   private List<HealthFinding> secrets() {

@@ -12,6 +12,7 @@ import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.spi.EmptyReturn;
 import io.ec2cluster.spi.EngineNode;
+import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Standing;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -41,6 +43,9 @@ public final class AdmissionFacts {
   private Heartbeat heartbeat = Heartbeat.none();
   private List<RoleRecord> doubts = List.of();
   private Optional<Position> chosenAt = Optional.empty();
+  private Function<Boolean, Optional<String>> missingSoftware =
+      fresh ->
+          node.flatMap(EngineNode::maintenance).flatMap(server -> server.missingSoftware(fresh));
   private final Supplier<CandidateTable> members =
       Suppliers.memoize(() -> PromotionChecks.compareMembers(this));
   private final Supplier<Optional<EmptyReturn>> emptyReturn =
@@ -96,6 +101,16 @@ public final class AdmissionFacts {
   public AdmissionFacts withChosenPosition(Optional<Position> position) {
     chosenAt = position;
     return this;
+  }
+
+  /** Sets what the agent has last found of {@link Maintenance#missingSoftware}. */
+  public AdmissionFacts withMissingSoftware(Optional<String> known) {
+    missingSoftware = fresh -> known;
+    return this;
+  }
+
+  Optional<String> missingSoftware(boolean fresh) {
+    return missingSoftware.apply(fresh);
   }
 
   public AdmissionFacts withOption(Option option, boolean given) {

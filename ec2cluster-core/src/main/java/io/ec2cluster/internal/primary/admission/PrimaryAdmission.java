@@ -145,6 +145,16 @@ public final class PrimaryAdmission {
           check("has room on its disks", PromotionChecks::noRoom)
               .at(BEFORE_CLAIM, INVITATION, PROMOTE)
               .unless(FORCE),
+          check(
+                  "has the software that the data needs",
+                  facts -> PromotionChecks.missingSoftware(facts, true))
+              .at(BEFORE_CLAIM, INVITATION, PROMOTE)
+              .unless(FORCE),
+          check(
+                  "was not seen to lack such software",
+                  facts -> PromotionChecks.missingSoftware(facts, false))
+              .at(BEFORE_CLAIM, HANDOVER, UNARMED_HANDOVER, TAKEOVER)
+              .unless(FORCE),
 
           // Without heartbeats, the old primary has to be proven stopped.
           check("finds no old primary answering as one", facts -> facts.oldPrimaries().answering())

@@ -57,6 +57,12 @@ public final class PromotionChecks {
                 .formatted(facts.self(), why));
   }
 
+  static Optional<String> missingSoftware(AdmissionFacts facts, boolean fresh) {
+    return facts
+        .missingSoftware(fresh)
+        .map(why -> "%s cannot become the primary, because %s".formatted(facts.self(), why));
+  }
+
   static Optional<String> unfitMember(AdmissionFacts facts) {
     return Optional.of(facts.members().row(facts.self()))
         .filter(own -> own.is(CandidateRow.Rank.UNFIT) || own.is(CandidateRow.Rank.FOREIGN))

@@ -84,9 +84,21 @@ public record ServerStatus(
     return node.maintenance().flatMap(engine -> Interruptible.ask(engine::hold));
   }
 
-  /** Why this replica is not fit for readers, unless it stays behind on purpose. */
+  /**
+   * Why this replica is not fit for readers yet, unless it stays behind on purpose.
+   *
+   * @throws EnvironmentException if it lacks software, because waiting does not help then
+   */
   public static Optional<String> unfitUnlessHeld(EngineNode node) {
-    return node.unfitForReaders().filter(why -> hold(node).isEmpty());
+    Optional<String> unfit = node.unfitForReaders().filter(why -> hold(node).isEmpty());
+    Optional<String> missing =
+        unfit.flatMap(any -> node.maintenance()).flatMap(server -> server.missingSoftware(false));
+    if (missing.isPresent()) {
+      throw new EnvironmentException(
+          "this replica gets neither readers nor the role, because %s. Then run 'ec2cluster init' there"
+              .formatted(missing.get()));
+    }
+    return unfit;
   }
 
   /** The engine judges the lag: Postgres and Redis in their {@code ReplicaPoolLagCheck}. */

@@ -50,6 +50,8 @@ class PrimaryAdmissionTest {
       c c t c X p p p p p p p | has no unfinished promotion |
       s s s s s X t X t e X e | runs, and not as a primary |
       s s s s s X v v h r X r | has room on its disks | FORCE
+      s s s s s X t t t r X r | has the software that the data needs | FORCE
+      s s s s s t X X X r t r | was not seen to lack such software | FORCE
       s s s s s n o o t l X X | finds no old primary answering as one |
       s s s s s n o o l l X X | finds the old primary's instance down | FORCE FENCE
       s s s s s n o o l l X X | still finds no old primary answering |
@@ -129,6 +131,20 @@ class PrimaryAdmissionTest {
 
     assertThat(PrimaryAdmission.judge(Cause.PROMOTE, Moment.BEFORE_SERVER, facts).orElseThrow())
         .contains("was chosen at");
+  }
+
+  @Test
+  void aReplicaThatLacksAnExtensionTakesNeitherARoleNorAnOffer() {
+    AdmissionFacts facts =
+        new AdmissionFacts("i-2", Standings.replicaAt(100)).withRecord(publishedBy("i-1", 1));
+    assertThat(PrimaryAdmission.judge(Cause.TAKEOVER, Moment.BEFORE_CLAIM, facts)).isEmpty();
+
+    facts.withMissingSoftware(Optional.of("it lacks vector"));
+
+    assertThat(List.of(Cause.TAKEOVER, Cause.HANDOVER))
+        .allSatisfy(cause ->
+            assertThat(PrimaryAdmission.judge(cause, Moment.BEFORE_CLAIM, facts))
+                .contains("i-2 cannot become the primary, because it lacks vector"));
   }
 
   @Test

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Decides when a replica is too far behind to stay in the pool. */
+/** Decides when a replica is too far behind to stay in the pool, or cannot serve its readers. */
 final class ReplicaPoolLagCheck {
   /** Longer, because a replica whose lag is not known leaves the pool. */
   private static final Duration FITNESS_TIMEOUT = Duration.ofSeconds(4);
@@ -50,6 +50,10 @@ final class ReplicaPoolLagCheck {
     }
     if (!state.get().inRecovery()) {
       return Optional.of("the server is not a replica");
+    }
+    Optional<String> missing = new MissingExtensions(server).find(false);
+    if (missing.isPresent()) {
+      return missing;
     }
     Optional<String> lacking =
         state.get().replayPaused() ? StandbyLimits.lacking(server) : Optional.empty();

@@ -27,7 +27,12 @@ public final class EveryDatabase {
 
   /** One for each database, so that a failure in one does not stop the others. */
   public static List<String> scripts(Server server, String ofOne) throws InterruptedException {
-    return server.sql(TIMEOUT).rows(DATABASES).stream()
+    return scripts(server.sql(TIMEOUT), ofOne);
+  }
+
+  /** The same, with the time limit of these sessions. */
+  public static List<String> scripts(LocalSql sql, String ofOne) throws InterruptedException {
+    return sql.rows(DATABASES).stream()
         .map(row -> "\\connect -reuse-previous=on " + row.get(0) + "\n" + ofOne)
         .toList();
   }

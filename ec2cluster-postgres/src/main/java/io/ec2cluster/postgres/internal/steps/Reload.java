@@ -6,6 +6,7 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.UsageException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.os.password.PasswordRotations;
+import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.os.tls.NodeCertificate;
 import io.ec2cluster.postgres.internal.access.DeclaredRoles;
 import io.ec2cluster.postgres.internal.access.Extensions;
@@ -23,6 +24,7 @@ import io.ec2cluster.postgres.internal.replication.AsynchronousStandbys;
 import io.ec2cluster.postgres.internal.replication.DurabilitySettings;
 import io.ec2cluster.postgres.internal.replication.ForeignSlots;
 import io.ec2cluster.postgres.internal.replication.HeldReplay;
+import io.ec2cluster.postgres.internal.replication.MissingExtensions;
 import io.ec2cluster.postgres.internal.replication.PasswordRotation;
 import io.ec2cluster.postgres.internal.replication.ReplicationSettingsMinimums;
 import io.ec2cluster.postgres.internal.replication.StandbyConfig;
@@ -305,6 +307,11 @@ public final class Reload implements Maintenance {
       server.inUse().goBack(values);
       server.config().write(restored, StandbySignal.serverRole(server, role), true);
     }
+  }
+
+  @Override
+  public Optional<String> missingSoftware(boolean fresh) {
+    return Interruptible.ask(() -> new MissingExtensions(server).find(fresh));
   }
 
   @Override

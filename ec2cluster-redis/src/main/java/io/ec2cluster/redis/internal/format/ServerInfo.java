@@ -2,6 +2,7 @@ package io.ec2cluster.redis.internal.format;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.net.HostAndPort;
 import com.google.common.primitives.Longs;
 import io.ec2cluster.role.Role;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** The answer of a server to {@code INFO}: its fields by name. */
 public record ServerInfo(Map<String, String> fields) {
@@ -19,6 +21,8 @@ public record ServerInfo(Map<String, String> fields) {
 
   /** The primary of a server that a handover has demoted. Nothing can listen at port 0. */
   public static final HostAndPort NOBODY = HostAndPort.fromParts("127.0.0.1", 0);
+
+  private static final String MODULE = "module ";
 
   public ServerInfo {
     fields = ImmutableMap.copyOf(fields);
@@ -47,7 +51,10 @@ public record ServerInfo(Map<String, String> fields) {
     for (String line : Splitter.on('\n').trimResults().omitEmptyStrings().split(text)) {
       int colon = line.indexOf(':');
       if (colon > 0 && !line.startsWith("#")) {
-        fields.put(line.substring(0, colon), line.substring(colon + 1));
+        String name = line.substring(0, colon);
+        String content = line.substring(colon + 1);
+        // Each module has a line, and all of them have the same name.
+        fields.put(name.equals("module") ? MODULE + value(content, "name") : name, content);
       }
     }
     return new ServerInfo(fields);
@@ -151,6 +158,14 @@ public record ServerInfo(Map<String, String> fields) {
   /** The replicas that count for {@link #WRITE_QUORUM}; -1 while that is not in force. */
   public long goodReplicas() {
     return number("min_slaves_good_slaves");
+  }
+
+  /** The names of the loaded modules. */
+  public Set<String> modules() {
+    return fields.keySet().stream()
+        .filter(name -> name.startsWith(MODULE))
+        .map(name -> name.substring(MODULE.length()))
+        .collect(ImmutableSet.toImmutableSet());
   }
 
   /** The number of keys in all databases. */

@@ -113,6 +113,10 @@ public final class ServerProbe {
     if (info.role() == Role.PRIMARY) {
       return Optional.of("it is a primary");
     }
+    Optional<String> missing = new MissingModules(server).find(info, false);
+    if (missing.isPresent()) {
+      return missing;
+    }
     if (info.is("master_sync_in_progress")) {
       return Optional.of("it is being synchronised");
     }

@@ -9,6 +9,7 @@ import io.ec2cluster.redis.internal.connection.ServerConnection;
 import io.ec2cluster.redis.internal.connection.ServerException;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.replication.MaxMemoryGuard;
+import io.ec2cluster.redis.internal.replication.MissingModules;
 import io.ec2cluster.redis.internal.replication.WriteSafety;
 import io.ec2cluster.redis.internal.server.AppendOnlyStart;
 import io.ec2cluster.redis.internal.server.ApplicationUsers;
@@ -136,6 +137,11 @@ public final class Reload implements Maintenance {
 
     restored.putAll(values);
     server.config().write(restored);
+  }
+
+  @Override
+  public Optional<String> missingSoftware(boolean fresh) {
+    return new MissingModules(server).find(fresh);
   }
 
   @Override

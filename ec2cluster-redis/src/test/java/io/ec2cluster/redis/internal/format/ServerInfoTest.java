@@ -32,4 +32,13 @@ class ServerInfoTest {
     assertThat(replica.behind(primary)).isEmpty();
     assertThat(ServerInfo.parse("role:slave\nmaster_replid:a\n").behind(primary)).isEmpty();
   }
+
+  @Test
+  void eachModuleIsKnownByItsName() {
+    ServerInfo info =
+        ServerInfo.parse(
+            "# Modules\r\nmodule:name=ReJSON,ver=20609,api=1\r\nmodule:name=bf,ver=20612,api=1\r\n");
+
+    assertThat(info.modules()).containsExactly("ReJSON", "bf");
+  }
 }
