@@ -137,7 +137,8 @@ class DamageIT {
   }
 
   @Test
-  void neitherAccessRulesNorAMissingLibraryAreDamage() throws IOException, InterruptedException {
+  void neitherAccessRulesNorALibraryThatNoReplicaHasAreDamage()
+      throws IOException, InterruptedException {
     cluster.sql(primary, "ALTER ROLE ALL SET session_preload_libraries = 'missing'");
 
     for (String forNetwork : List.of("reject", "trust")) {

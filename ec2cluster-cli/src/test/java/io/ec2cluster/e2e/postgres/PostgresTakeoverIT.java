@@ -43,6 +43,35 @@ class PostgresTakeoverIT extends FailoverScenario {
     nodes.run(second, "promote", "--accept-data-loss").expect(0);
   }
 
+  @Test
+  void aPrimaryThatLacksALibraryYieldsOnlyToAReplicaThatAdmitsClients() throws Exception {
+    startCluster();
+    awaitSynchronous(first, List.of(second));
+    Path ofReplica = lackLibrary(second);
+    lackLibrary(first);
+
+    talk(first).awaitGrowth("ec2cluster_heartbeats_total", "done", 10);
+    assertThat(talk(first).status("/primary")).isEqualTo(OK);
+
+    Files.writeString(ofReplica, "");
+    reload(second);
+    talk(second).await("/primary", OK);
+    nodes.awaitSql(second, "SELECT pg_is_in_recovery()", "f");
+  }
+
+  private Path lackLibrary(Node node) throws IOException, InterruptedException {
+    Path file =
+        Files.writeString(
+            node.data().resolve("postgresql.auto.conf"), "session_preload_libraries = 'removed'\n");
+    reload(node);
+    return file;
+  }
+
+  private void reload(Node node) throws IOException, InterruptedException {
+    long pid = nodes.server(node.data()).orElseThrow().pid();
+    assertThat(new ProcessBuilder("sh", "-c", "kill -HUP " + pid).start().waitFor()).isZero();
+  }
+
   static List<Boolean> strictness() {
     return Sample.oneOf(List.of(true, false));
   }

@@ -10,9 +10,11 @@ import io.ec2cluster.testing.standin.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -73,6 +75,26 @@ class RedisHealingIT {
 
       agents.get(0).awaitOutput("DATA LOSS: this primary starts at offset");
       nodes.await(all.get(0), "1", "DBSIZE");
+    }
+  }
+
+  @Test
+  void aPrimaryThatCannotLoadItsFilesYieldsToAReplica() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      List<Node> all = start(nodes, "yes", "yes");
+      write(nodes, all, "key");
+      awaitHeartbeats(all.get(0));
+
+      crash(nodes, all);
+      try (Stream<Path> files = Files.walk(all.get(0).folder())) {
+        for (Path log : files.filter(file -> file.toString().endsWith(".incr.aof")).toList()) {
+          Files.writeString(log, "\0\0\0*1\r\n$4\r\nPING\r\n", StandardOpenOption.APPEND);
+        }
+      }
+
+      nodes.await(awaitPrimary(all.get(1)), "1", "DBSIZE");
+      talk(all.get(0)).awaitFitReplica();
+      nodes.assertReplicates(all.get(1), List.of(all.get(0)));
     }
   }
 

@@ -45,7 +45,9 @@ enum Harm {
   /** A person runs {@code lease move --to zone}, and moves the role back after the length. */
   MOVE_ROLE,
   /** A person stops the server in order. */
-  STOP_SERVER;
+  STOP_SERVER,
+  /** A loss of power, after which the server does not start as the primary. */
+  TEAR_FILES;
 
   /** Whether it ends by itself, after the fault's length. */
   boolean lasts() {
@@ -96,6 +98,11 @@ enum Harm {
           host.wake();
         }
         host.boot();
+      }
+      case TEAR_FILES -> {
+        host.losePower();
+        host.server.torn = true;
+        cluster.loop.after(length, host::boot);
       }
       case LOSE_DISK -> {
         host.losePower();

@@ -51,6 +51,14 @@ final class HealingSabotages {
                 Opening.NOTHING,
                 Fault.of(Harm.PAUSE_FAILOVER, 2, 30),
                 Fault.of(Harm.TERMINATE, 1).after(10)),
+        breaking("a primary that does not start lets a replica take over")
+            .by("RuleState.mayTry", never(NodeAction.RESIGN))
+            .shows(
+                NO_PRIMARY,
+                new Setup(Storage.SYNCHRONOUS, 2, false),
+                Opening.NOTHING,
+                Fault.of(Harm.LOSE_POWER, 2, 20),
+                Fault.of(Harm.TEAR_FILES, 1, 5)),
         breaking("a replica turns to each new primary")
             .by("RoleSteps.follow", call -> List.of())
             .shows(NOT_HEALED, THREE, Opening.PRIMARY_IS_TERMINATED));

@@ -21,6 +21,9 @@ final class Server {
   /** Whether its settings would start it as a replica of nobody, because of a handover. */
   boolean demotedOnDisk;
 
+  /** Whether it cannot load its files, until it has been made a replica. */
+  boolean torn;
+
   private final Cluster cluster;
   private Optional<Role> role = Optional.empty();
   private Write data = Write.FIRST;
@@ -87,7 +90,10 @@ final class Server {
   }
 
   void start() {
-    if (demoted) {
+    torn &= madeFor.equals(Optional.of(Role.PRIMARY));
+    if (torn) {
+      cluster.log(host, "the server cannot load its files");
+    } else if (demoted) {
       demoted = false;
       linked = true;
       become(madeFor.orElseThrow(), data.timeline());

@@ -90,6 +90,7 @@ public final class NodeActions {
       case REJOIN -> unlessLocked(() -> recovery.rejoin(reason));
       case COPY -> unlessLocked(() -> recovery.copy(reason));
       case OFFER -> unlessLocked(() -> recovery.offer(reason));
+      case RESIGN -> recovery.resign(reason);
       case START -> unlessLocked(() -> recovery.start(reason));
       case FOLLOW -> unlessLocked(() -> follow(decision.memory().hasNewPrimary()));
       case FOLLOW_SUCCESSOR -> unlessLocked(this::followSuccessor);

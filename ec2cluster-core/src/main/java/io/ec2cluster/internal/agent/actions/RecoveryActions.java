@@ -10,20 +10,30 @@ import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.commands.role.RecoveryPlans;
 import io.ec2cluster.internal.commands.role.RoleOperations;
+import io.ec2cluster.internal.os.text.Nonces;
 import io.ec2cluster.internal.os.threads.Interruptible;
+import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.failover.BootClock;
 import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.primary.failover.Resignation;
+import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.primary.failover.TakeoverPriority;
+import io.ec2cluster.internal.primary.failover.WriteLeaseFile;
 import io.ec2cluster.internal.primary.steps.BaseCopyLock;
 import io.ec2cluster.internal.primary.steps.StoredRoleState;
 import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Position;
+import io.ec2cluster.spi.Probe;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -63,6 +73,49 @@ public final class RecoveryActions {
       samples.counters().restarts.incrementAndGet();
     }
     return result;
+  }
+
+  /** Arms failover again for a primary that does not start: see {@link Resignation}. */
+  Result resign(String reason) {
+    Optional<NodeLock> free = ActionResults.tryLock(engine);
+    if (free.isEmpty()) {
+      return Result.POSTPONED;
+    }
+    NodeLock lock = free.get();
+    try (lock) {
+      OperationContext context = engine.context();
+      RoleView view = samples.readRecord(context);
+      TableHeartbeatStore heartbeats = TableHeartbeatStore.of(context);
+      Optional<Heartbeat> last = heartbeats.read().filter(any -> heartbeats.holdsRole());
+      Optional<Resignation> writes =
+          view.record()
+              .filter(record -> samples.isPublished(record) && cannotServe(context))
+              .flatMap(own ->
+                  last.flatMap(heartbeat ->
+                      Resignation.of(
+                          own,
+                          heartbeat,
+                          new StoredRoleState(context).epoch(),
+                          Nonces.fresh(context.random()))));
+      if (writes.isEmpty()) {
+        return Result.REFUSED;
+      }
+      log.warn(reason);
+      boolean done =
+          ActionResults.rewrite(context, view, OptionalLong.of(writes.get().token()), samples)
+              && writes
+                  .get()
+                  .givenBack()
+                  .map(next -> heartbeats.write(last.orElseThrow(), next))
+                  .orElse(true);
+      return done ? Result.DONE : Result.FAILED;
+    }
+  }
+
+  /** Without a write lease, the boot guard starts no server whose record has a token. */
+  private boolean cannotServe(OperationContext context) {
+    return !WriteLeaseFile.of(context).lasts(new BootClock().nanos())
+        && engine.node().probe().running() == Probe.Running.NO;
   }
 
   /**

@@ -31,6 +31,7 @@ final class ActionBackoff {
           Backoff.delay(ofSeconds(5), ofSeconds(60), attempts);
       case REJOIN, COPY, REMEMBER, FORGET, RECORD_TAKEOVER ->
           Backoff.delay(ofSeconds(5), ofSeconds(300), attempts);
+      case RESIGN -> Backoff.delay(ofSeconds(20), ofSeconds(20), attempts);
       case RESUME -> Backoff.delay(ofSeconds(10), ofSeconds(60), attempts);
       case REPAIR -> Backoff.delay(ofSeconds(10), ofSeconds(120), attempts);
     };

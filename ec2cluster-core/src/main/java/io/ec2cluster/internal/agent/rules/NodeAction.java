@@ -26,6 +26,8 @@ public enum NodeAction {
   COPY,
   /** Offers the role of a primary that must not start to a replica that has more data. */
   OFFER,
+  /** Lets the replicas take over from a primary whose starts fail. */
+  RESIGN,
   /** Starts a server that has crashed or was fenced. */
   START,
   /** Lets a replica follow the published primary. */
@@ -68,7 +70,12 @@ public enum NodeAction {
    * for example, so its pauses grow even if each start succeeds.
    */
   boolean isTreatment() {
-    return this == START || this == OFFER || this == RESUME || this == FOLLOW || this == REPAIR;
+    return this == START
+        || this == OFFER
+        || this == RESIGN
+        || this == RESUME
+        || this == FOLLOW
+        || this == REPAIR;
   }
 
   /** Whether samples of the server that began before the action's end are out of date. */

@@ -57,6 +57,9 @@ public final class NodeRules {
   /** After so many attempts with the data that is here, a fresh copy is tried once. */
   private static final int ATTEMPTS = 3;
 
+  /** After so many failed starts of a primary, its replicas get their turn. */
+  private static final int STARTS = 2;
+
   private static final ImmutableList<Rule> TABLE =
       ImmutableList.of(
           new Rule(NodeAction.FENCE, NodeRules::strayPrimary),
@@ -73,6 +76,8 @@ public final class NodeRules {
           new Rule(NodeAction.REJOIN, NodeRules::stranded),
           new Rule(NodeAction.OFFER, NodeRules::mustNotStart),
           new Rule(NodeAction.OFFER, NodeRules::takeoverFailed),
+          new Rule(NodeAction.RESIGN, NodeRules::doesNotStart),
+          new Rule(NodeAction.WAIT, NodeRules::hasResigned),
           new Rule(NodeAction.START, NodeRules::primaryDown),
           new Rule(NodeAction.START, NodeRules::returnCutOff),
           new Rule(NodeAction.START, NodeRules::replicaCrashed),
@@ -312,6 +317,26 @@ public final class NodeRules {
         primaryDown(now).isPresent() && now.wasRefused(NodeAction.START),
         "the server must not start as the primary from its own files: the agent looks for"
             + " a replica with newer data");
+  }
+
+  private static Optional<String> doesNotStart(RuleContext now) {
+    RuleState.Attempts starts = now.memory().attemptsOf(NodeAction.START);
+    return when(
+        primaryDown(now).isPresent()
+            && !now.failover().leads()
+            && !now.isArmed()
+            && starts.last() == Result.FAILED
+            && starts.count() >= STARTS,
+        "the server does not start: the agent lets a replica take over if one has every commit");
+  }
+
+  /** The next attempt to start would drop the token again, before a replica has seen it. */
+  private static Optional<String> hasResigned(RuleContext now) {
+    return when(
+        primaryDown(now).isPresent()
+            && now.isArmed()
+            && !now.memory().mayTry(NodeAction.RESIGN, now.snapshot().now()),
+        "the server does not start: a takeover goes first");
   }
 
   /**

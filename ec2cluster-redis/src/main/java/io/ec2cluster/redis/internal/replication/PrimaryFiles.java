@@ -70,7 +70,7 @@ record PrimaryFiles(
     return hasMore(replica.info()).isPresent() || replica.kept().isPresent();
   }
 
-  private boolean isLaterThan(Instant lastContact) {
+  boolean isLaterThan(Instant lastContact) {
     return written.isAfter(lastContact.plus(TOLERANCE));
   }
 

@@ -1,6 +1,7 @@
 package io.ec2cluster.redis.internal.replication;
 
 import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
+import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
 import io.ec2cluster.redis.internal.format.ReplicationHistory;
 import io.ec2cluster.redis.internal.format.ServerInfo;
 import io.ec2cluster.redis.internal.server.AcceptedData;
@@ -48,6 +49,16 @@ public final class StalePrimaryGuard {
     if (needsNoReplicas()) {
       return Optional.empty();
     }
+    Optional<String> unloadable =
+        unloadable()
+            .flatMap(why ->
+                successor(former)
+                    .map(sound ->
+                        "the server cannot load its files (%s), and %s has the data. %s"
+                            .formatted(why, sound, promotion(sound.instanceId()))));
+    if (unloadable.isPresent()) {
+      return unloadable;
+    }
     List<Member> listed = withPool(former);
     List<Member> replicas = known.including(listed);
     if (replicas.isEmpty()) {
@@ -93,8 +104,25 @@ public final class StalePrimaryGuard {
   private boolean goesBefore(ReplicaData replica, PrimaryFiles own) {
     boolean empty = server.persistence().isEmpty() && server.unreadData().isEmpty();
     return empty
+        || (unloadable().isPresent() && keptUp(replica, own))
         || (own.yieldsTo(replica, server.context().time().now())
             && (own.isComparableWith(replica) || !known.followsPredecessor(replica)));
+  }
+
+  /** Without automatic failover, a person chooses between a repair and a replica. */
+  private Optional<String> unloadable() {
+    return server.context().settings().failover() == FailoverPolicy.AUTOMATIC
+        ? UnloadableFiles.find(server)
+        : Optional.empty();
+  }
+
+  /** A repair of the files would lose less than a replica that had been away for long. */
+  private boolean keptUp(ReplicaData replica, PrimaryFiles own) {
+    return replica.kept().filter(time -> !own.isLaterThan(time)).isPresent()
+        || TableHeartbeatStore.of(server.context())
+            .read()
+            .filter(last -> last.names(replica.member().instanceId()))
+            .isPresent();
   }
 
   /** The refusal during a promotion, whose former primary is not asked: it is known to be gone. */
