@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -348,6 +349,24 @@ class AwsHostedZoneIT {
         .hasMessageContaining("dns.private-zone");
     assertThat(named("example.com", true).zoneId()).isEqualTo("Z2PRIVATE");
     assertThat(named("example.com", false).zoneId()).isEqualTo("Z1EXAMPLE");
+  }
+
+  @Test
+  void anIdChoosesOnlyAmongTheZonesOfTheName() {
+    standIn.createZone("Z2PRIVATE", "example.com", true);
+    standIn.createZone("Z3OTHER", "example.org", true);
+
+    assertThat(preferring("Z2PRIVATE", "example.com").zoneId()).isEqualTo("Z2PRIVATE");
+    assertThat(preferring("Z2PRIVATE", "example.org").zoneId()).isEqualTo("Z3OTHER");
+  }
+
+  private AwsHostedZone preferring(String id, String name) {
+    return AwsHostedZone.named(
+        client,
+        DnsName.of(name),
+        Optional.empty(),
+        Optional.of(id),
+        new AwsRetry(time, new Random(7), DEADLINE));
   }
 
   @Test
