@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ec2cluster.e2e.support.ToolRun;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -11,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +66,46 @@ class SynchronousCommitsIT extends FailoverScenario {
     nodes.awaitSql(first, "SELECT current_setting('synchronous_standby_names') = ''", "t");
     nodes.thaw(second);
     awaitSynchronous(first, List.of(second));
+  }
+
+  @Test
+  void aReplicaIsNoCandidateUntilTheCheckpointerLetsCommitsWait() throws Exception {
+    nodes.init(first).expect(0);
+    nodes.init(second).expect(0);
+    String checkpointer =
+        nodes.sql(first, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'");
+    try {
+      freezeAtWork(checkpointer);
+      startAgent(first);
+      startAgent(second);
+
+      Objects.requireNonNull(agents.get(first)).awaitOutput("for the checkpointer to read");
+      talk(first).awaitGrowth("ec2cluster_heartbeats_total", "done", 3);
+      nodes.run(second, "failover").expect(10);
+    } finally {
+      signal("CONT", checkpointer);
+    }
+
+    awaitSynchronous(first, List.of(second));
+  }
+
+  /** Tries until the signal meets the checkpointer within a checkpoint. */
+  private void freezeAtWork(String checkpointer) throws IOException, InterruptedException {
+    String rests =
+        "SELECT wait_event = 'CheckpointerMain' FROM pg_stat_activity WHERE pid = " + checkpointer;
+    AtomicBoolean frozen = new AtomicBoolean();
+    DaemonThreads.start(
+        "checkpoints",
+        () -> {
+          while (!frozen.get()) {
+            nodes.sql(first, "DO 'BEGIN FOR i IN 1..100 LOOP CHECKPOINT; END LOOP; END'");
+          }
+        });
+    do {
+      signal("CONT", checkpointer);
+      signal("STOP", checkpointer);
+    } while (nodes.sql(first, rests).equals("t"));
+    frozen.set(true);
   }
 
   @Test

@@ -35,6 +35,13 @@ public final class SynchronousStandbys {
    */
   public static final String NO_REPLICA_YET = value(Set.of("ec2cluster-no-replica"), 1);
 
+  /** The checkpointer reads changed settings before each of these pauses, and is woken by them. */
+  private static final String CHECKPOINTER_RESTS =
+      "SELECT 1 FROM pg_stat_activity WHERE wait_event IN ('CheckpointerMain', 'CheckpointWriteDelay');";
+
+  /** Earlier versions do not show the pauses within a checkpoint. */
+  private static final int FIRST_WITH_CHECKPOINT_PAUSES = 14;
+
   private final Server server;
   private final Supplier<Set<String>> instanceIds;
   private final int wanted;
@@ -122,6 +129,7 @@ public final class SynchronousStandbys {
   private void write(StepContext step) throws InterruptedException {
     Set<String> members = instanceIds.get();
     String names = valueFor(members);
+    boolean begins = !names.isEmpty() && isKeptByAgent() && inForce().equals(Optional.of(""));
     set(settingsFor(members));
     if (server.processes().postmaster().isEmpty()) {
       // A promotion goes on after a crash, and starts the server next.
@@ -129,6 +137,9 @@ public final class SynchronousStandbys {
     }
     apply(names, step);
     if (server.data().preparedRole() == Role.PRIMARY) {
+      if (begins) {
+        requireWaiting(step);
+      }
       releaseCommits(names, step);
     }
     if (members.size() < wanted) {
@@ -144,12 +155,41 @@ public final class SynchronousStandbys {
     }
   }
 
+  private boolean isKeptByAgent() {
+    return server.context().settings().failover() == FailoverPolicy.AUTOMATIC;
+  }
+
+  /**
+   * No commit waits until the checkpointer has read the list, so no heartbeat may say so before.
+   * The list is emptied after a failure, which makes the next attempt check again.
+   */
+  private void requireWaiting(StepContext step) throws InterruptedException {
+    if (server.layout().version() < FIRST_WITH_CHECKPOINT_PAUSES) {
+      return;
+    }
+    boolean read = false;
+    try {
+      server.awaitAnswer(
+          step,
+          "the checkpointer to read " + SETTING,
+          () -> !server.sql().probeOrFail(CHECKPOINTER_RESTS).isEmpty());
+      read = true;
+    } finally {
+      if (!read) {
+        evenIfInterrupted(() -> {
+          set(settingsFor(Set.of()));
+          apply("", step);
+        });
+      }
+    }
+  }
+
   private void releaseCommits(String names, StepContext step) throws InterruptedException {
     if (!names.isEmpty()) {
       // Commits that wait already are judged by the new list only when a replica reports again,
       // which without new WAL takes 10 s (source, SyncRepReleaseWaiters).
       server.sql().rowIfAnswered("SELECT txid_current() WHERE NOT pg_is_in_recovery();");
-    } else if (server.context().settings().failover() == FailoverPolicy.AUTOMATIC) {
+    } else if (isKeptByAgent()) {
       StandInReplica standIn = new StandInReplica(server);
       while (standIn.isNeeded()) {
         standInOnce(standIn, step);
