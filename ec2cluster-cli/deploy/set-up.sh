@@ -259,6 +259,8 @@ END
     elif [ "$client_certificates" = yes ]; then
       echo '  client-cert-auth: true'
     fi
+    # Another VPC may have a zone of the same name.
+    [ -z "$zone" ] || [ -z "$zone_id" ] || echo "dns: {zone-id: $zone_id}"
     [ -z "$authority" ] || echo "certificates: {authority: 'secretsmanager:$authority'}"
     # An earlier template allows no store, and the stacks of several regions would each have their own.
     [ -z "${cluster_config:-}" ] || [ -n "$regions" ] || printf "engine: etcd\ncluster-config: '%s'\n" "$cluster_config"

@@ -8,7 +8,6 @@ import io.ec2cluster.e2e.support.Tool;
 import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * A cluster of the last version whose servers had only snapshots by default. {@code .ci/earlier}
- * builds that version, and {@code ec2cluster.test.earlier} names the folder that holds it.
+ * A cluster of the promised version, which is upgraded node by node. {@code .ci/earlier} builds
+ * that version, and {@code ec2cluster.test.earlier} names the folder that holds it.
  */
 @Tag("ci")
 @Tag("earlier")
@@ -39,7 +38,7 @@ class RedisUpgradeIT {
   private final Map<Node, ToolRun> agents = new HashMap<>();
 
   @Test
-  void upgradeUnderWritesBringsAppendOnlyFilesThatOutlastTheDeathOfAllNodes() throws Exception {
+  void writesGoOnThroughAnUpgradeAndOutlastTheDeathOfAllNodes() throws Exception {
     try (RedisNodes nodes = new RedisNodes()) {
       Node first = earlier(nodes, nodes.failingOver(nodes.node(11), agentPort));
       Node second = earlier(nodes, nodes.failingOver(nodes.node(12), agentPort));
@@ -56,10 +55,6 @@ class RedisUpgradeIT {
         nodes.run(second, "init").expect(0);
         assertThat(isLogging(nodes, second)).isTrue();
         // Here nobody runs init.
-        Path file = first.folder().resolve("config.yaml");
-        Files.writeString(
-            file,
-            Files.readString(file).replace("agent: {", "agent: {tasks: {append-only start: 2s}, "));
         upgrade(nodes, first);
         Eventually.holds(() -> assertThat(isLogging(nodes, first)).isTrue());
         nodes.awaitSuccess(second, "failover");
@@ -79,11 +74,11 @@ class RedisUpgradeIT {
   }
 
   @Test
-  void firstStartAfterTheUpgradeLoadsTheSnapshotAndBringsAppendOnlyFiles() throws IOException {
+  void firstStartAfterTheUpgradeHasTheKeysOfTheCrashedServer() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
       Node node = earlier(nodes, nodes.node(11));
       assertThat(nodes.ask(node, "SET", "before", "1")).isEqualTo("OK");
-      assertThat(nodes.ask(node, "SAVE")).isEqualTo("OK");
+      awaitFlush(nodes, node);
       nodes.launcher(node, Tool.launcher());
 
       nodes.kill(node);
@@ -100,19 +95,12 @@ class RedisUpgradeIT {
   @Test
   void roleIsHandedToTheEarlierVersionAndBack() throws IOException {
     try (RedisNodes nodes = new RedisNodes()) {
-      Node first = nodes.snapshotting(nodes.node(11));
+      Node first = nodes.node(11);
       nodes.run(first, "init").expect(0);
       Node second = earlier(nodes, nodes.node(12));
       assertThat(nodes.ask(first, "SET", "kept", "yes")).isEqualTo("OK");
 
       handOver(nodes, first, second);
-      // The earlier version does not look at the side port, and so has to wait until it is open.
-      Path file = first.folder().resolve("config.yaml");
-      Files.writeString(
-          file, Files.readString(file).replace("dns:", "dns:\n  settle: 0s\n  primary-ttl: 1s"));
-      Eventually.holds(() ->
-          assertThat(nodes.run(first, "pool", "check").expect(0).toString())
-              .doesNotContain("until DNS has settled"));
       handOver(nodes, second, first);
 
       assertThat(nodes.ask(first, "GET", "kept")).isEqualTo("yes");
@@ -129,7 +117,6 @@ class RedisUpgradeIT {
   private static Node earlier(RedisNodes nodes, Node node) {
     nodes.launcher(node, EARLIER);
     nodes.run(node, "init").expect(0);
-    assertThat(isLogging(nodes, node)).isFalse();
     return node;
   }
 
