@@ -16,7 +16,7 @@ public record UpgradeMajorOptions(
             "where every node has the programs of that version; by default where its package puts them")
         Optional<Path> binDirectory,
     @Setting(
-            "the instance id of the replica that keeps the old data, or none; by default any replica")
+            "the instance id of the replica that keeps the old data, or none; by default one that can be spared")
         Optional<String> wayBack,
     @Setting(
             value = "end the way back: that replica gets the new version too",
@@ -25,7 +25,7 @@ public record UpgradeMajorOptions(
     @Setting(value = "return to the old version", defaultValue = "false") boolean undo,
     @Setting(
             value =
-                "go on although slots or subscriptions are lost; with --undo, all changes since the upgrade",
+                "go on although no replica can follow, or slots or subscriptions are lost; on a replica, delete its data before the copy; with --undo, give up all changes since the upgrade",
             defaultValue = "false")
         boolean acceptDataLoss) {
   /** Validates. */

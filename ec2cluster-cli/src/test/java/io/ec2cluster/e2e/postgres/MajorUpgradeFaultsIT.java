@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("ci")
 @Timeout(900)
 class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
-  private static final String[] ALONE = {"--to", NEW, "--way-back", "none"};
+  private static final String[] ALONE = {"--to", NEW, ACCEPT};
   private static final String REPLACED = "was replaced by its standby drdb";
 
   /** ANALYZE does not have the search path that the function relies on. */
@@ -129,6 +129,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
   @Test
   void aLoneNodeWithATablespaceIsKilledOnTheWayAndUndoesOrContinues() throws Exception {
     start();
+    assertRefused(3, "no replica can follow", "--to", NEW, "--way-back", "none");
     Path space = Files.createDirectory(nodes.folder().resolve("space"));
     Files.setOwner(space, Files.getOwner(first.data()));
     nodes.sql(first, "CREATE TABLESPACE space LOCATION '" + space + "'");
@@ -149,7 +150,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     assertThat(nodes.sql(first, VERSION)).as("after Ctrl-C").isEqualTo(OLD);
     duringPgUpgrade(ProcessHandle::destroyForcibly);
     assertThat(nodes.init(first).expect(3).text("message")).contains("with --undo");
-    assertThat(upgrade(first, ALONE).expect(0).errors()).contains("ANALYZE has failed");
+    assertThat(upgrade(first, ALONE).expect(10).errors()).contains("ANALYZE has failed");
     upgrade(first, ALONE).expect(0);
 
     assertThat(nodes.sql(first, VERSION) + " " + nodes.sql(first, ROWS)).isEqualTo(NEW + " 1");
@@ -169,7 +170,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
   }
 
   @Test
-  void nobodyTakesOverFromAKilledUpgradeAndStrictCommitsWaitForTheFirstCopy() throws Exception {
+  void nobodyTakesOverFromAKilledUpgradeAndItsRepetitionConnectsTheReplica() throws Exception {
     edit("failover: automatic", "failover: automatic\nsynchronous: {strict: true}");
     for (Node node : List.of(first, second, third)) {
       nodes.init(node).expect(0);
@@ -177,11 +178,8 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     }
     awaitCandidates(first, 2);
     nodes.sql(first, SqlWriter.PREPARATION);
-    List<String> steps = upgrade(first, "--to", NEW, "--dry-run").expect(0).steps();
 
-    nodes
-        .killed(first, Moment.AFTER, steps.indexOf("record the new version"), command("--to", NEW))
-        .expect(137);
+    killAfter("record the new version", "--to", NEW);
     agentOf(first).process().destroyForcibly();
     // Longer than a takeover would need.
     nodes.sql(second, "SELECT pg_sleep(15)");
@@ -189,10 +187,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     startAgent(first);
     SqlWriter writer = nodes.writerByName();
     try (writer) {
-      ToolRun run =
-          nodes.start(first, command("--to", NEW)).awaitOutput("done: stop the old replicas");
-      assertThat(writer.acknowledged()).isEmpty();
-      run.await().expect(0);
+      upgrade(first, "--to", NEW).expect(0);
       writer.awaitProgress();
     }
 
@@ -203,12 +198,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
   @Test
   void theWayBackIsTakenAfterTheUpgradeWasKilledBeforeTheStart() throws Exception {
     start(second);
-    String[] options = {"--to", NEW, "--way-back", second.id()};
-    List<String> steps =
-        upgrade(first, ObjectArrays.concat(options, "--dry-run")).expect(0).steps();
-    nodes
-        .killed(first, Moment.AFTER, steps.indexOf("record the new version"), command(options))
-        .expect(137);
+    killAfter("record the new version", "--to", NEW, "--way-back", second.id(), ACCEPT);
 
     List<String> back = upgrade(second, "--undo", ACCEPT, "--dry-run").expect(0).steps();
     nodes
@@ -239,10 +229,12 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
       "--to",
       CondaPostgres.LATEST.version(),
       "--bin-directory",
-      CondaPostgres.LATEST.bin().toString(),
-      "--way-back",
-      "none"
+      CondaPostgres.LATEST.bin().toString()
     };
+    nodes.sql(first, "CREATE EXTENSION ltree; CREATE TABLE tree (path ltree)");
+    nodes.sql(first, "CREATE INDEX paths ON tree USING gist (path)");
+    assertRefused(3, "public.paths in the database postgres", options);
+    nodes.sql(first, "DROP INDEX paths");
     nodes.sql(first, "SELECT pg_create_logical_replication_slot('feed', 'test_decoding')");
     nodes.sql(first, "INSERT INTO kept VALUES (2)");
 
@@ -263,6 +255,7 @@ class MajorUpgradeFaultsIT extends MajorUpgradeScenario {
     }
 
     assertThat(nodes.sql(second, VERSION)).isEqualTo(CondaPostgres.LATEST.version());
+    assertThat(nodes.sql(second, "SELECT slot_name FROM pg_replication_slots")).isEmpty();
     assertThat(nodes.sql(first, "SELECT data FROM pg_logical_slot_get_changes('feed', NULL, NULL)"))
         .contains("'pooled'");
     assertThat(agentOf(first).errors()).content().doesNotContain("the agent resumes the clients");

@@ -2,6 +2,7 @@ package io.ec2cluster.e2e.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.ToolResult;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("ci")
 @Timeout(900)
 class MajorUpgradeIT extends MajorUpgradeScenario {
-  private static final String FILE = "SELECT pg_relation_filepath('ballast')";
+  private static final String ALONE = "commits are confirmed without";
 
   MajorUpgradeIT() throws IOException {}
 
@@ -37,7 +38,9 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
     String before = nodes.sql(first, "SELECT clock_timestamp() FROM pg_sleep(1)");
     nodes.sql(first, "INSERT INTO kept VALUES (3)");
 
-    Object inode = Files.getAttribute(first.data().resolve(nodes.sql(first, FILE)), "unix:ino");
+    nodes.assertReplicates(first, List.of(second, third));
+    List<Object> inodes = List.of(inodeOf(first, "ballast"), inodeOf(second, "ballast"));
+    int logged = Files.readString(agentOf(first).errors()).length();
     SqlWriter writer = nodes.writerByName();
     try (writer) {
       writer.awaitProgress();
@@ -50,12 +53,13 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
           nodes.sql(first, "SELECT pg_size_pretty(pg_database_size('postgres'))"),
           Files.readString(Path.of("/proc/loadavg")));
       assertThat(upgraded.errors())
-          .contains("the primary confirms commits alone", "i-13 stays stopped");
+          .contains("i-12 will follow at once", "i-13 stays stopped", "create a new standby");
     }
 
-    assertThat(Files.getAttribute(first.data().resolve(nodes.sql(first, FILE)), "unix:ino"))
+    assertThat(List.of(inodeOf(first, "ballast"), inodeOf(second, "ballast")))
         .as("no row is copied")
-        .isEqualTo(inode);
+        .isEqualTo(inodes);
+    assertThat(Files.readString(agentOf(first).errors()).substring(logged)).doesNotContain(ALONE);
     assertThat(List.of(first, second)).map(node -> nodes.sql(node, VERSION)).containsOnly(NEW);
     assertThat(nodes.sql(first, "SELECT count(*) FROM pg_stats WHERE tablename = 'ballast'"))
         .isEqualTo("2");
@@ -102,13 +106,15 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
     String before = nodes.sql(first, "SELECT clock_timestamp() FROM pg_sleep(1)");
     nodes.sql(first, "INSERT INTO kept VALUES (3)");
 
-    assertThat(upgrade(first, "--to", NEW).expect(3).text("message"))
-        .contains("no replica can be spared", "--way-back i-12");
-    upgrade(first, "--to", NEW, "--way-back", second.id()).expect(0);
+    assertThat(upgrade(first, "--to", NEW, "--way-back", second.id()).expect(3).text("message"))
+        .contains("no replica can follow", ACCEPT);
+    upgrade(first, "--to", NEW, "--way-back", second.id(), ACCEPT).expect(0);
     nodes.run(first, "restart", "--all", "--pending").expect(0);
     assertThat(versionOfFiles(second)).isEqualTo(OLD);
     upgrade(first, "--finish").expect(0);
     assertThat(nodes.sql(second, VERSION)).isEqualTo(NEW);
+    assertThat(BackedUpNodes.beside(second, "upgrade")).isEmpty();
+    assertThat(BackedUpNodes.beside(second, "old")).isEmpty();
     assertThat(upgrade(second, "--undo", ACCEPT).expect(3).text("message")).contains("no way back");
     nodes.init(third).expect(3);
     upgrade(third, "--to", NEW).expect(0);
@@ -136,8 +142,17 @@ class MajorUpgradeIT extends MajorUpgradeScenario {
 
     assertThat(upgrade(first, "--undo").expect(3).text("message")).contains("the way back is i-13");
     assertThat(upgrade(third, "--undo").expect(3).text("message")).contains(ACCEPT);
+    assertThat(nodes.sql(first, VERSION) + " " + nodes.sql(first, ROWS)).isEqualTo(NEW + " 1,2");
+    assertThat(nodes.isRunning(third)).isFalse();
+    String file = nodes.sql(first, "SELECT pg_relation_filepath('kept')");
     upgrade(third, "--undo", ACCEPT).expect(0);
 
+    for (Node node : List.of(first, second)) {
+      Path aside =
+          node.folder().resolve(Iterables.getOnlyElement(BackedUpNodes.beside(node, "old")));
+      assertThat(aside.resolve("PG_VERSION")).hasContent(NEW);
+      assertThat(aside.resolve(file)).as("the commits that were given up").isNotEmptyFile();
+    }
     nodes.assertReplicates(third, List.of(first, second));
     assertThat(List.of(first, second, third))
         .map(node -> nodes.sql(node, VERSION) + " " + nodes.sql(node, ROWS))

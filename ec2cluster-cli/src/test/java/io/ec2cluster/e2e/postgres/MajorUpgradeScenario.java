@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.common.collect.ObjectArrays;
+import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.e2e.postgres.PostgresNodes.BackEnd;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
@@ -103,6 +104,19 @@ abstract class MajorUpgradeScenario {
 
   static String versionOfFiles(Node node) throws IOException {
     return Files.readString(node.data().resolve("PG_VERSION")).strip();
+  }
+
+  Object inodeOf(Node node, String table) throws IOException {
+    String file = nodes.sql(node, "SELECT pg_relation_filepath('" + table + "')");
+    return Files.getAttribute(node.data().resolve(file), "unix:ino");
+  }
+
+  /** Runs the command on the first node, and kills it after a step. */
+  void killAfter(String step, String... options) {
+    List<String> steps =
+        upgrade(first, ObjectArrays.concat(options, "--dry-run")).expect(0).steps();
+    assertThat(steps).contains(step);
+    nodes.killed(first, Moment.AFTER, steps.indexOf(step), command(options)).expect(137);
   }
 
   void assertHasAll(Node node, RowWriter writer) {

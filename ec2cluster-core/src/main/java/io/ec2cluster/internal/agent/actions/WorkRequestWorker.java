@@ -12,10 +12,12 @@ import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
+import io.ec2cluster.internal.commands.maintenance.MajorVersions;
 import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.health.members.MemberFacts;
 import io.ec2cluster.internal.health.members.WorkRequest;
 import io.ec2cluster.internal.health.members.WorkRequests;
+import io.ec2cluster.internal.os.threads.DaemonThreads;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.plan.context.OperationRun;
 import io.ec2cluster.internal.primary.failover.Deadline;
@@ -27,6 +29,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -95,6 +98,9 @@ public final class WorkRequestWorker {
 
   public void round() throws InterruptedException {
     poll();
+    if (open.filter(this::skipsRules).isPresent()) {
+      DaemonThreads.start(SUBJECT, () -> carryOut(this::skipsRules));
+    }
     if (samples.takeFactsWanted()) {
       nextReport = Deadline.NONE;
     }
@@ -114,6 +120,10 @@ public final class WorkRequestWorker {
     Optional<WorkRequest> last = requests.get().read();
     Instant now = time.now();
     busy = last.isPresent() && now.isBefore(last.get().expires());
+    if (busy && last.filter(this::skipsRules).isPresent() && samples.isPublished()) {
+      // An upgrade has just started this primary, and wakes the agent until failover is armed.
+      samples.leaseWanted().raise();
+    }
     Optional<WorkRequest> own =
         last.filter(request -> request.member().equals(samples.self()) && request.isLive(now));
     // An agent that is about to start again leaves a request to its successor.
@@ -146,9 +156,12 @@ public final class WorkRequestWorker {
   /** What the rules have to know. Any thread may call this. */
   public Set<NodeSnapshot.Request> requests() {
     Set<NodeSnapshot.Request> found = EnumSet.noneOf(NodeSnapshot.Request.class);
-    open.ifPresent(request ->
-        found.add(
-            isHandover(request) ? NodeSnapshot.Request.HANDOVER : NodeSnapshot.Request.RESTART));
+    open.filter(request -> !skipsRules(request))
+        .ifPresent(request ->
+            found.add(
+                isHandover(request)
+                    ? NodeSnapshot.Request.HANDOVER
+                    : NodeSnapshot.Request.RESTART));
     if (isStopNoted()) {
       found.add(NodeSnapshot.Request.RETURN);
     }
@@ -157,6 +170,17 @@ public final class WorkRequestWorker {
 
   private static boolean isHandover(WorkRequest request) {
     return request.kind() == WorkRequest.Kind.HANDOVER;
+  }
+
+  /**
+   * Whether the request gets a thread of its own. The rules begin no work while heartbeats are
+   * missing, as they are while an upgrade has stopped the primary. The node's lock still applies.
+   */
+  private boolean skipsRules(WorkRequest request) {
+    return request.kind() == WorkRequest.Kind.UPGRADE
+        && MajorVersions.of(engine.engine())
+            .filter(versions -> versions.isWithoutPrimary(request.argument().orElse("")))
+            .isPresent();
   }
 
   private boolean isStopNoted() {
@@ -170,9 +194,14 @@ public final class WorkRequestWorker {
 
   /** Carries the open request out, and answers it. */
   Result carryOut(boolean handover) {
-    Optional<WorkRequest> taken = Interruptible.ask(() -> take(handover));
+    carryOut(request -> isHandover(request) == handover && !skipsRules(request));
+    return Result.DONE;
+  }
+
+  private void carryOut(Predicate<WorkRequest> wanted) {
+    Optional<WorkRequest> taken = Interruptible.ask(() -> take(wanted));
     if (taken.isEmpty()) {
-      return Result.DONE;
+      return;
     }
     WorkRequest request = taken.get();
     WorkRequest answer = request.answered(Outcome.INTERNAL_ERROR, "see the log of its agent");
@@ -202,7 +231,6 @@ public final class WorkRequestWorker {
     } finally {
       end(answer);
     }
-    return Result.DONE;
   }
 
   private static String task(WorkRequest.Kind kind) {
@@ -223,8 +251,12 @@ public final class WorkRequestWorker {
         "its file has no 'cluster-config': run 'ec2cluster config move' there, then this again");
   }
 
-  private synchronized Optional<WorkRequest> take(boolean handover) throws InterruptedException {
-    Optional<WorkRequest> request = open.filter(found -> isHandover(found) == handover);
+  private synchronized Optional<WorkRequest> take(Predicate<WorkRequest> wanted)
+      throws InterruptedException {
+    if (running.isPresent()) {
+      return Optional.empty();
+    }
+    Optional<WorkRequest> request = open.filter(wanted);
     open = Optional.empty();
     if (request.isPresent()
         && requests

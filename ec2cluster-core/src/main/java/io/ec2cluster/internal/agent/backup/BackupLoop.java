@@ -16,6 +16,7 @@ import io.ec2cluster.internal.commands.backup.BackupOperations;
 import io.ec2cluster.internal.os.threads.Backoff;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Change;
@@ -112,11 +113,16 @@ public final class BackupLoop {
   }
 
   public void act() {
-    Optional<RoleRecord> published = node.answers().record().filter(RolePhase::isPublished);
-    if (published.isEmpty() || (published.get().epoch() == epoch && time.nanos() - next < 0)) {
+    // A replica completes a major upgrade also if the primary has died before its publication.
+    Optional<RoleRecord> known =
+        node.answers()
+            .record()
+            .filter(
+                now -> RolePhase.isPublished(now) || new DataVersions(now).current().isPresent());
+    if (known.isEmpty() || (known.get().epoch() == epoch && time.nanos() - next < 0)) {
       return;
     }
-    RoleRecord record = published.get();
+    RoleRecord record = known.get();
     OperationContext context = engine.context();
     if (node.samples().isPublished(record) && node.answers().runsAs(Role.PRIMARY)) {
       BackupRepository.find(context).ifPresent(repository -> backUp(record, repository));

@@ -16,7 +16,16 @@ public interface MajorVersions {
   /** The plan for an order that this operation has given on another node. */
   Plan requested(OperationContext context, String order) throws InterruptedException;
 
-  /** The plan for a replica whose data is outdated; empty if a fresh copy is all that it needs. */
+  /**
+   * Whether the order comes while the role is released or unpublished. Nobody can take over then,
+   * and clients wait for the answer.
+   */
+  boolean isWithoutPrimary(String order);
+
+  /**
+   * The plan for a replica whose data is outdated; empty if a fresh copy is all that it needs. No
+   * primary need be published if the record names a major version.
+   */
   Optional<Plan> catchUp(OperationContext context, RoleRecord record) throws InterruptedException;
 
   /** Empty if the engine cannot change its version. */

@@ -5,6 +5,7 @@ import io.ec2cluster.internal.primary.election.PromotionVerdict.Allowed;
 import io.ec2cluster.internal.primary.election.PromotionVerdict.AlreadyPrimary;
 import io.ec2cluster.internal.primary.election.PromotionVerdict.Refuse;
 import io.ec2cluster.internal.store.PrimaryNameRecords;
+import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.internal.store.record.Handover;
 import io.ec2cluster.internal.store.record.Owner;
 import io.ec2cluster.internal.store.record.Previous;
@@ -50,6 +51,7 @@ final class PromotionRules {
     RoleRecord record = view.record().get();
     Optional<String> unfit =
         OwnershipCheck.reason(record, candidate)
+            .or(() -> otherVersion(record))
             .or(() -> otherData(record))
             .or(() -> olderData(record));
     if (unfit.isPresent()) {
@@ -234,6 +236,20 @@ final class PromotionRules {
     return candidate.data().primaryTimeline().stream()
         .map(lowest -> Math.max(lowest, record.highestTimeline().orElse(lowest)))
         .findAny();
+  }
+
+  private Optional<String> otherVersion(RoleRecord record) {
+    DataVersions versions = new DataVersions(record);
+    Optional<Integer> own = candidate.data().identity().flatMap(versions::of);
+    if (own.isEmpty() || versions.current().isEmpty() || own.equals(versions.current())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the cluster has changed to version %1$d, and this node has the data of version %2$d; nothing overrides this. Promote a replica of version %1$d: one that has the new catalogs gets that version from its agent, or by 'ec2cluster postgres upgrade-major --to %1$d'. Without any, 'ec2cluster postgres upgrade-major --undo' on %3$s returns to the old version"
+            .formatted(
+                versions.current().get(),
+                own.get(),
+                versions.wayBack().map(DataVersions.WayBack::instanceId).orElse("this node")));
   }
 
   private Optional<String> otherData(RoleRecord record) {

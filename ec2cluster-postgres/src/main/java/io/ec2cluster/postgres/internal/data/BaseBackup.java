@@ -9,6 +9,7 @@ import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Copies the primary with pg_basebackup. The password is in a file, never in an argument. */
@@ -31,8 +32,19 @@ public final class BaseBackup {
   /** Fills a directory. The log that is written during the copy is streamed through the slot. */
   public void into(Path directory, PrimaryLocation primary, Optional<String> slot, StepContext step)
       throws InterruptedException {
+    into(directory, primary, slot, Map.of(), step);
+  }
+
+  /** The same, with a folder here for some folders of the primary's tablespaces. */
+  public void into(
+      Path directory,
+      PrimaryLocation primary,
+      Optional<String> slot,
+      Map<String, String> places,
+      StepContext step)
+      throws InterruptedException {
     server.login().write();
-    Command command = command(directory, primary, slot);
+    Command command = command(directory, primary, slot, places);
     step.progress("copying the data of " + primary.address() + ":" + primary.port());
     CommandResult result = server.programs().run(command);
     if (!result.succeeded()) {
@@ -44,7 +56,8 @@ public final class BaseBackup {
     }
   }
 
-  private Command command(Path directory, PrimaryLocation primary, Optional<String> slot) {
+  private Command command(
+      Path directory, PrimaryLocation primary, Optional<String> slot, Map<String, String> places) {
     // Under the member's name, the stream of the log would count as a replica that confirms
     // commits.
     String source = SourceConninfo.of(server, primary, PROGRAM).text();
@@ -59,6 +72,9 @@ public final class BaseBackup {
                 "-X",
                 "stream",
                 "--checkpoint=fast"));
+    places.forEach((there, here) ->
+        arguments.add(
+            "--tablespace-mapping=" + there.replace("=", "\\=") + "=" + here.replace("=", "\\=")));
     slot.ifPresent(name -> arguments.addAll(List.of("-S", name)));
     return server.programs().command(PROGRAM, arguments).within(server.settings().cloneTimeout());
   }

@@ -102,6 +102,11 @@ public final class StagedDataDirectory {
     OwnedFiles.requireRoomForCopy(
         Stream.of(from.resolve("base")).filter(Files::isDirectory).toList(),
         "Make room, or give the old data up with 'ec2cluster rejoin --reclone --discard'");
+    keepAside(from, step);
+  }
+
+  /** Renames data to a sibling of the data directory, and tells the user. */
+  public void keepAside(Path from, StepContext step) {
     Path aside = moveAside(from, DataDirectory.OLD, step);
     step.note("the old data is kept in " + aside + ": delete it when it is not needed any more");
   }
@@ -193,8 +198,7 @@ public final class StagedDataDirectory {
     if (discard && Files.exists(present())) {
       OwnedFiles.rename(present(), server.files().sibling(data.path(), DISCARDED));
     } else if (data.isRewinding() || !data.isEmpty()) {
-      Path aside = moveAside(present(), DataDirectory.OLD, step);
-      step.note("the old data is kept in " + aside + ": delete it when it is not needed any more");
+      keepAside(present(), step);
     }
     OwnedFiles.rename(restored, data.path());
     removeDiscarded();

@@ -43,6 +43,15 @@ public final class ServerProbe {
     Reply<ServerState> reply = ServerState.reply(server);
     Optional<PostmasterPidFile> postmaster = server.processes().postmaster();
     OptionalLong pid = postmaster.stream().mapToLong(PostmasterPidFile::pid).findFirst();
+    if (new FirstStart(server).isPending()) {
+      return new Probe(
+          Probe.Running.UNKNOWN,
+          Optional.empty(),
+          Optional.empty(),
+          pid,
+          OptionalLong.empty(),
+          "the server starts after a major upgrade, and waits for its replicas. If no command runs here any more, run 'ec2cluster postgres upgrade-major' again");
+    }
     if (reply instanceof Reply.Refusal<ServerState> refusal) {
       Optional<Role> serves = server.data().roleWhileUp(postmaster);
       return new Probe(

@@ -6,6 +6,7 @@ import io.ec2cluster.postgres.internal.backup.PostgresBackups;
 import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
+import io.ec2cluster.postgres.internal.replication.FirstStart;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
@@ -44,6 +45,7 @@ public final class PrimaryPreparation {
             .action(this::makeData));
     steps.addAll(new WalReserve(server).releasing());
     steps.addAll(new SettingsSteps(server, Role.PRIMARY, assignment).steps());
+    steps.addAll(new FirstStart(server).preparation());
     if (new PgBackRest(server).isOn()) {
       steps.add(new PostgresBackups(() -> server).preparation());
     }

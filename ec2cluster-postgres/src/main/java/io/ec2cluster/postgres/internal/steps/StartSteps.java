@@ -8,6 +8,7 @@ import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.postgres.internal.backup.WalReserve;
 import io.ec2cluster.postgres.internal.format.PostmasterPidFile;
+import io.ec2cluster.postgres.internal.replication.FirstStart;
 import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.DefaultServerSettings;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Starts the server in a role, or makes a running one apply its changed settings. */
 public final class StartSteps {
@@ -36,11 +38,13 @@ public final class StartSteps {
   }
 
   public List<Step> steps() {
-    return List.of(
+    Step start =
         Step.named("start postgres")
             .description("Start the server of " + server.data().path() + " as " + role.label())
             .doneIf(() -> isRunning())
-            .action(this::start));
+            .action(this::start);
+    List<Step> then = role == Role.PRIMARY ? new FirstStart(server).connection() : List.of();
+    return Stream.concat(Stream.of(start), then.stream()).toList();
   }
 
   private boolean isRunning() {

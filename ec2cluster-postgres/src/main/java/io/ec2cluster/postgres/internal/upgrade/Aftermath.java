@@ -1,24 +1,33 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
+import io.ec2cluster.config.ClusterSettings.FailoverPolicy;
 import io.ec2cluster.config.NoSettings;
-import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.commands.backup.BackupOperations;
+import io.ec2cluster.internal.primary.RolePhase;
+import io.ec2cluster.internal.primary.failover.AgentClient;
+import io.ec2cluster.internal.primary.failover.Heartbeat;
+import io.ec2cluster.internal.primary.failover.TableHeartbeatStore;
 import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.orders.Order;
 import io.ec2cluster.postgres.internal.server.EveryDatabase;
 import io.ec2cluster.postgres.internal.server.LocalSql;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.CommandResult;
+import io.ec2cluster.spi.Follower;
 import io.ec2cluster.spi.Member;
+import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /** What the primary does once it serves with another version. Each step is safe to repeat. */
 record Aftermath(UpgradingNode node) {
@@ -45,19 +54,22 @@ record Aftermath(UpgradingNode node) {
   private static final String OUTDATED_EXTENSIONS =
       "SELECT name FROM pg_available_extensions WHERE installed_version <> default_version;\n";
 
+  private static final Duration ARMING = Duration.ofSeconds(10);
+
   Plan plan() {
     return Plan.builder()
         .step(node.unlocking())
+        .step(arming())
         .step(analysing("gather rough statistics", ROUGH))
         .step(
             Step.named("stop the old replicas")
                 .description("Take the replicas of the other version out of service")
                 .action(step -> askAll(Order.Task.RETIRE, step)))
-        .step(
-            Step.named("copy to the replicas")
-                .description("Give each replica but the way back this version, and a fresh copy")
-                .action(step -> askAll(Order.Task.FOLLOW, step)))
         .step(analysing("gather full statistics", ""))
+        .step(
+            Step.named("finish on the replicas")
+                .description("Copy to each replica that lacks this version, except the way back")
+                .action(step -> askAll(Order.Task.FOLLOW, step)))
         .step(
             Step.named("take a backup")
                 .description("Back this version up, unless the agent has done that")
@@ -66,9 +78,36 @@ record Aftermath(UpgradingNode node) {
                     node.run(
                         BackupOperations.scheduled(node.engine(), node.record())
                             .planner()
-                            .plan(node.context(), new NoSettings()))))
+                            .plan(node.context(), new NoSettings()),
+                        step)))
         .step(Step.named("tidy up").description("Delete the old catalogs").action(this::end))
         .build();
+  }
+
+  /** The agent needs several rounds for this, and would pause between them. */
+  private Step arming() {
+    OperationContext context = node.context();
+    return Step.named("arm failover")
+        .description("Wait until a replica can take over")
+        .neededIf(() ->
+            context.settings().failover() == FailoverPolicy.AUTOMATIC
+                && node.engineNode().followers().stream().anyMatch(Follower::connected))
+        .action(step -> {
+          AgentClient agent = AgentClient.own(context, Server.ENGINE);
+          TableHeartbeatStore heartbeats = TableHeartbeatStore.of(context);
+          BooleanSupplier armed =
+              () -> {
+                agent.wake();
+                return heartbeats.read().filter(this::letsReplicaTakeOver).isPresent();
+              };
+          if (!node.server().await(armed, ARMING, Duration.ofMillis(100))) {
+            step.skipped("no replica can take over yet: 'ec2cluster failover' says why");
+          }
+        });
+  }
+
+  private boolean letsReplicaTakeOver(Heartbeat last) {
+    return !last.candidates().isEmpty() && RolePhase.isArmedBy(node.record(), last.token());
   }
 
   private void askAll(Order.Task task, StepContext step) throws InterruptedException {
@@ -85,7 +124,10 @@ record Aftermath(UpgradingNode node) {
     }
   }
 
-  /** Only an unfinished upgrade has a workspace. The way back has kept its statistics. */
+  /**
+   * Only an unfinished upgrade has a workspace, also on a follower that has taken over. The way
+   * back has kept its statistics.
+   */
   private Step analysing(String name, String preamble) {
     return Step.named(name)
         .description("Run ANALYZE in every database")
@@ -127,9 +169,7 @@ record Aftermath(UpgradingNode node) {
           "ALTER EXTENSION ... UPDATE, in each database, brings these up to date: "
               + String.join(", ", outdated));
     }
-    Workspace work = new Workspace(server);
-    work.deleteOld();
-    OwnedFiles.deleteTree(work.folder());
+    new Staging(server).clear();
     String wayBack =
         new DataVersions(node.record())
             .wayBack()

@@ -121,9 +121,8 @@ record PgUpgrade(Server old, Server next, Path folder) {
   }
 
   /** Links the files of stopped data into the new data. */
-  void link(Path oldData, Settings settings) throws InterruptedException {
-    Optional<String> failure =
-        run(oldData, settings, "--jobs=" + Runtime.getRuntime().availableProcessors());
+  void link(Path oldData, Settings settings, int jobs) throws InterruptedException {
+    Optional<String> failure = run(oldData, settings, "--jobs=" + jobs);
     if (failure.isPresent()) {
       throw new EnvironmentException("pg_upgrade has failed: " + failure.get());
     }

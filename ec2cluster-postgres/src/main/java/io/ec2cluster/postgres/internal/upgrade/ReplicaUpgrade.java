@@ -1,7 +1,6 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
 import io.ec2cluster.RefusedException;
-import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.os.state.StateFile;
 import io.ec2cluster.internal.plan.NestedStepContext;
@@ -9,6 +8,7 @@ import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.Leader;
 import io.ec2cluster.internal.primary.pool.ReaderPool;
 import io.ec2cluster.internal.primary.steps.BaseCopyLock;
+import io.ec2cluster.internal.primary.steps.DataEpoch;
 import io.ec2cluster.internal.primary.steps.EnginePresence;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.primary.steps.ServerStatus;
@@ -17,12 +17,15 @@ import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.internal.store.PoolDeparture;
 import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.internal.store.record.RoleRecord;
+import io.ec2cluster.postgres.internal.data.CopyCheck;
 import io.ec2cluster.postgres.internal.data.DebianDefaultCluster;
 import io.ec2cluster.postgres.internal.data.StagedDataDirectory;
 import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.server.NotedPrograms;
 import io.ec2cluster.postgres.internal.server.OtherVersion;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.steps.BootGuardSteps;
+import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
@@ -33,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The plans of a member whose primary has another major version. They need the node's lock. */
 final class ReplicaUpgrade {
@@ -64,9 +68,18 @@ final class ReplicaUpgrade {
     if (versions.isWayBack(node.self())) {
       return Optional.of(retire());
     }
-    return differs || server.data().isEmpty()
-        ? Optional.of(follow(Optional.empty()))
-        : Optional.empty();
+    if (!RolePhase.isPublished(record) && !isStaged()) {
+      return Optional.of(Plan.empty());
+    }
+    return lacksData() ? Optional.of(follow(Optional.empty(), false)) : Optional.empty();
+  }
+
+  private boolean lacksData() {
+    return differs || server.data().isEmpty();
+  }
+
+  private boolean isStaged() {
+    return lacksData() && new Staging(server).isOf(record);
   }
 
   /** An upgrade that was undone and repeated has made two data of one version. */
@@ -114,8 +127,26 @@ final class ReplicaUpgrade {
     return plan.build();
   }
 
-  /** Gives this node the cluster's version and data. */
-  Plan follow(Optional<Path> binDirectory) throws InterruptedException {
+  /** Makes one of the {@link Followers} stream from a primary that is about to be published. */
+  Plan join() {
+    if (lacksData() && !isStaged()) {
+      throw new RefusedException("this replica does not have the new catalogs");
+    }
+    return Plan.builder()
+        .steps(isStaged() ? List.of(installing()) : List.of())
+        .step(startingAlone())
+        .step(
+            Step.named("stream from the primary")
+                .action(step -> node.run(new ReplicaStart(node, record).streaming())))
+        .build();
+  }
+
+  /**
+   * Gives this node the cluster's version and data.
+   *
+   * @param discards whether the data here may be deleted before its replacement is complete
+   */
+  Plan follow(Optional<Path> binDirectory, boolean discards) throws InterruptedException {
     if (versions.isWayBack(node.self())) {
       throw new RefusedException(
           "this node is the way back, and keeps its data until '"
@@ -123,26 +154,105 @@ final class ReplicaUpgrade {
               + " --finish'");
     }
     Plan.Builder plan = Plan.builder();
-    if (differs || server.data().isEmpty()) {
-      Server next = new OtherVersion(server).find(versions.current().orElseThrow(), binDirectory);
-      requireReplaceable();
-      plan.add(retire());
-      new BaseCopyLock(context).addTo(plan);
-      plan.step(
-          Step.named("change the version")
-              .description("Delete the data here, and use " + next.layout().binDirectory())
-              .action(step -> replace(next, step)));
+    if (isStaged()) {
+      plan.step(installing());
+    } else if (lacksData()) {
+      addCopy(plan, binDirectory, discards || record.restoreDiscards());
     }
+    if (!RolePhase.isPublished(record)) {
+      context.conclude(() ->
+          Optional.of(
+              "this replica has the cluster's version, and no primary is published. If %s does not come back, run 'ec2cluster promote' here"
+                  .formatted(record.owner().instanceId())));
+      return plan.step(startingAlone()).build();
+    }
+    boolean changes = lacksData();
     return plan.step(
             Step.named("start the replica")
-                .description("Copy the primary's data, and start as 'init' does")
-                .doneIf(() -> !differs && ServerStatus.runsAsReplica(engine))
+                .description("Start and join the replica pool as 'init' does")
+                .doneIf(() -> !changes && ServerStatus.runsAsReplica(engine))
                 .action(step -> node.init()))
+        .step(
+            Step.named("tidy up")
+                .description("Delete what is left of the former version")
+                .action(step -> new Staging(node.server()).clear()))
         .build();
   }
 
-  /** Only this cluster's data is deleted, and only while a primary serves what replaces it. */
-  private void requireReplaceable() throws InterruptedException {
+  /** The same for a command. The agent may have done the work by the time that the lock is free. */
+  Plan followByHand(Optional<Path> binDirectory, boolean discards) throws InterruptedException {
+    String steps =
+        follow(binDirectory, discards).items().stream()
+            .map(item -> item.step().name())
+            .collect(Collectors.joining(", "));
+    return Plan.builder()
+        .step(node.locking())
+        .step(
+            Step.named("follow the cluster's version")
+                .description("Do what is still needed of: " + steps)
+                .action(step ->
+                    node.run(
+                        new ReplicaUpgrade(node, node.record()).follow(binDirectory, discards),
+                        step)))
+        .build();
+  }
+
+  private void addCopy(Plan.Builder plan, Optional<Path> binDirectory, boolean discards)
+      throws InterruptedException {
+    Server next = new OtherVersion(server).find(versions.current().orElseThrow(), binDirectory);
+    boolean worthless = requireReplaceable();
+    plan.add(retire());
+    new BaseCopyLock(context).addTo(plan);
+    if (worthless || discards) {
+      plan.step(
+          Step.named("change the version")
+              .description("Delete any data here, and use " + next.layout().binDirectory())
+              .action(step -> discard(next, step)));
+    } else {
+      plan.step(
+              Step.named("copy the primary")
+                  .description("Make a copy beside the data here, which stays as it is")
+                  .action(step -> copy(next, step)))
+          .step(installing());
+    }
+  }
+
+  private Step installing() {
+    return Step.named("change the version")
+        .description("Put the data of the cluster's version in place, and start the server")
+        .action(step -> {
+          requireSameData();
+          Staging staging = new Staging(node.server());
+          boolean copied = staging.isCopy();
+          NestedStepContext.run(node.engineNode().stop(), step);
+          staging.install(step);
+          new DataEpoch(context).write(record.restoreEpoch());
+          noteChange(step);
+          startingAlone().action().run(step);
+          if (copied) {
+            NestedStepContext.run(
+                List.of(CopyCheck.ofCollations(node.server(), this::assignment)), step);
+          }
+        });
+  }
+
+  private Step startingAlone() {
+    return Step.named("start the server")
+        .description("Start it as a replica, whether or not a primary answers")
+        .neededIf(() -> node.server().processes().postmaster().isEmpty())
+        .action(step -> node.run(new ReplicaStart(node, record).alone()));
+  }
+
+  private Assignment assignment() {
+    return ReplicaStart.assignment(context, record);
+  }
+
+  /**
+   * Only this cluster's data is replaced, and only while a primary serves what replaces it.
+   *
+   * @return whether there is no data here, or only the empty data of Debian's package
+   */
+  private boolean requireReplaceable() throws InterruptedException {
     Standing primary = engine.standingOf(Members.of(record.owner()));
     if (!RolePhase.isPublishedBeside(record, node.self()) || !primary.isPrimary()) {
       throw new RefusedException(
@@ -151,38 +261,52 @@ final class ReplicaUpgrade {
               + ". See 'ec2cluster status'");
     }
     if (server.data().isEmpty() || server.data().isUpgrading()) {
-      return;
+      return server.data().isEmpty();
     }
     ControlFile control = server.data().control();
-    if (versions.of(control.systemIdentifier()).isEmpty()
-        && !new DebianDefaultCluster(server).isUntouched(control)) {
+    boolean ours = versions.of(control.systemIdentifier()).isPresent();
+    if (!ours && !new DebianDefaultCluster(server).isUntouched(control)) {
       throw new RefusedException(
           server.data().path()
               + " holds data that this cluster never had: move it away, then run this again");
     }
+    return !ours;
   }
 
-  private void replace(Server next, StepContext step) throws InterruptedException {
-    // The way back may have been taken while this node waited for its turn.
-    if (node.record().epoch() != record.epoch()) {
-      throw new RefusedException("the primary has changed meanwhile: run this again");
+  /** The way back may have been taken while this node waited for its turn, or copied. */
+  private void requireSameData() {
+    if (node.record().restoreEpoch() != record.restoreEpoch()) {
+      throw new RefusedException("the cluster's data has changed meanwhile: run this again");
     }
+  }
+
+  private void copy(Server next, StepContext step) throws InterruptedException {
+    requireSameData();
     NestedStepContext.run(engine.stop(), step);
-    Workspace work = new Workspace(server);
-    if (server.data().isUpgrading()) {
-      work.putBack();
-    }
-    work.deleteOld();
-    OwnedFiles.deleteTree(work.folder());
-    StagedDataDirectory data = new StagedDataDirectory(server);
+    new Staging(server).clear();
+    Server old = node.server();
+    NotedPrograms.of(old).write(old.layout(), next.layout());
+    Server copying = new OtherVersion(old).find(next.layout().version());
+    new FreshCopy(old, copying, assignment()).make(step);
+  }
+
+  /** Leaves the copy to {@code init}. */
+  private void discard(Server next, StepContext step) throws InterruptedException {
+    requireSameData();
+    NestedStepContext.run(engine.stop(), step);
     if (!server.data().isEmpty()) {
-      data.makeRoom(RoleSteps.location(Leader.of(record)), true, step);
+      new Staging(server).clear();
+      new StagedDataDirectory(node.server()).makeRoom(assignment().primary(), true, step);
     }
-    data.removeDiscarded();
+    new StagedDataDirectory(server).removeDiscarded();
+    new OtherVersion(node.server()).switchTo(next);
+    noteChange(step);
+  }
+
+  private void noteChange(StepContext step) throws InterruptedException {
     NodeFile.LEFT_BEHIND.of(context).delete();
-    new OtherVersion(server).switchTo(next);
     NestedStepContext.run(List.of(new BootGuardSteps(node.server()).step()), step);
-    // With this note the agent goes on if the copy is cut off.
+    // With this note the agent goes on if the start is cut off.
     new StoredRoleState(context).recordDemotion("the cluster has another version");
   }
 }

@@ -1,11 +1,12 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
-import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.health.members.MemberFacts;
 import io.ec2cluster.internal.health.members.WorkRequests;
-import io.ec2cluster.internal.os.text.SafeText;
 import io.ec2cluster.internal.os.threads.Interruptible;
 import io.ec2cluster.internal.plan.context.RunTrace;
 import io.ec2cluster.internal.plan.hook.PhaseHooks;
@@ -28,6 +29,9 @@ import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.postgres.UpgradeMajorOptions;
 import io.ec2cluster.postgres.internal.format.ControlFile;
+import io.ec2cluster.postgres.internal.format.Lsn;
+import io.ec2cluster.postgres.internal.orders.Order;
+import io.ec2cluster.postgres.internal.replication.FirstStart;
 import io.ec2cluster.postgres.internal.server.NotedPrograms;
 import io.ec2cluster.postgres.internal.server.OtherVersion;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -41,24 +45,21 @@ import io.ec2cluster.spi.Position;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The plan on the primary: check → stop → release the role → {@code pg_upgrade} → record the new
- * data → {@code init} → {@link Aftermath}. A released role is not armed, so nobody takes over.
- * Until the record names the new data, a failure brings the old back, and no replica is touched.
- * From then on no node with the old data gets the role, except by the {@link WayBack}.
+ * The plan on the primary: check → stop → release the role → {@code pg_upgrade} → send the catalogs
+ * to the {@link Followers} → record the new data → {@code init}, with the {@link FirstStart} →
+ * {@link Aftermath}. A released role is not armed, so nobody takes over. Until the record names the
+ * new data, a failure brings the old back, and no replica's data is touched. From then on no node
+ * with the old data gets the role, except by the {@link WayBack}.
  */
 final class Upgrade {
-  private static final String NONE = "none";
-
   /** From this version on pg_upgrade keeps logical slots and the state of subscriptions. */
   private static final int KEEPS_LOGICAL = 17;
 
@@ -74,6 +75,11 @@ final class Upgrade {
   private final LocalEngine local;
   private final Workspace work;
   private String identity = "";
+
+  /**
+   * That of the stop. The servers that pg_upgrade starts write later ones, which no replica gets.
+   */
+  private Lsn lastCheckpoint = new Lsn(0);
 
   /** Whether the write of the new data into the record has been sent, and its answer is missing. */
   private boolean inDoubt;
@@ -106,18 +112,36 @@ final class Upgrade {
     Server next = new OtherVersion(old).find(to, options.binDirectory());
     List<Member> replicas = node.others();
     requireCluster(replicas);
-    Optional<Member> kept = wayBack(replicas);
+    MisreadIndexes indexes = new MisreadIndexes(old, to);
+    indexes.require();
+    ReplicaChoice choice = choose(replicas);
     requireNoLoss();
+    LockTable locks = LockTable.of(old);
+    locks.requireRoomForDump();
     new Preconditions(old, next).require(context.progress());
     for (Member replica : replicas) {
       context.progress().progress("checking " + replica.instanceId());
       node.ask(
           replica, new Order(Order.Task.CHECK, to, options.binDirectory()), context.progress());
     }
-    warnOfCommits(replicas.size(), kept.isPresent()).ifPresent(context.progress()::note);
+    context.progress().note(choice.description());
+    indexes.warning().ifPresent(context.progress()::note);
+    if (context.backups().isPresent()) {
+      context.progress().note(standbyWarning(to));
+    }
+    Optional<Followers> followers =
+        choice.followers().isEmpty()
+            ? Optional.empty()
+            : Optional.of(new Followers(node, work, choice.followers()));
     Plan.Builder plan = Plan.builder();
     prepare(plan, next, replicas);
-    addBreak(plan, next, kept);
+    followers.map(Followers::catchingUp).ifPresent(plan::step);
+    plan.step(
+            Step.named("check the indexes")
+                .description("Look again for an index that the new version would misread")
+                .action(step -> indexes.require()))
+        .step(node.locking());
+    addBreak(plan, next, choice, followers, locks.jobs(Runtime.getRuntime().availableProcessors()));
     return plan.add(new Aftermath(node).plan()).build();
   }
 
@@ -145,41 +169,22 @@ final class Upgrade {
     }
   }
 
-  /** The user has to choose if there is no replica to spare. */
-  private Optional<Member> wayBack(List<Member> replicas) {
-    List<String> ids = replicas.stream().map(Member::instanceId).toList();
-    int wanted = new SynchronousCommitPolicy(context, local.node()).replicas();
-    boolean spare = replicas.size() > wanted;
-    boolean possible = spare || (!replicas.isEmpty() && !context.settings().synchronous().strict());
-    String given = options.wayBack().orElse("");
-    if (given.equals(NONE)) {
-      return Optional.empty();
-    }
-    if (!given.isEmpty() && !ids.contains(given)) {
-      throw new UsageException(
-          "--way-back: found %s, expected none or one of the replicas %s"
-              .formatted(SafeText.of(given), ids));
-    }
-    if (!possible || (!spare && given.isEmpty())) {
-      throw new RefusedException(
-          "no replica can be spared as the way back: found %d, expected at least %d. Add a node, or give '--way-back none' to rely on the backups%s"
-              .formatted(
-                  replicas.size(),
-                  wanted + 1,
-                  possible
-                      ? ", or '--way-back "
-                          + ids.getLast()
-                          + "' to do without that replica until --finish"
-                      : ""));
-    }
-    Map<String, MemberFacts> facts = MemberFacts.read(context, ids);
-    // One that stays behind on purpose would be slow to take over.
-    Predicate<Member> isHeld =
-        one ->
-            Optional.ofNullable(facts.get(one.instanceId())).flatMap(MemberFacts::hold).isPresent();
-    return replicas.reversed().stream()
-        .filter(one -> given.isEmpty() || one.instanceId().equals(given))
-        .min(Comparator.comparing(isHeld::test));
+  /**
+   * A standby cluster only reads the repository, so its source does not know whether it has one.
+   */
+  static String standbyWarning(int version) {
+    return "a standby cluster of this one cannot follow a change of the major version: it gets no commit from then on. Once this cluster has a backup of PostgreSQL %d, create a new standby with that version"
+        .formatted(version);
+  }
+
+  private ReplicaChoice choose(List<Member> replicas) {
+    Map<String, MemberFacts> facts = MemberFacts.read(context, ReplicaChoice.ids(replicas));
+    return ReplicaChoice.of(
+        replicas,
+        Maps.filterValues(facts, one -> one.hold().isPresent()).keySet(),
+        new SynchronousCommitPolicy(context, local.node()).replicas(),
+        context.settings().synchronous().strict(),
+        options);
   }
 
   private void requireNoLoss() throws InterruptedException {
@@ -210,20 +215,6 @@ final class Upgrade {
     }
   }
 
-  private Optional<String> warnOfCommits(int replicas, boolean keepsOne) {
-    if (replicas == 0 || new SynchronousCommitPolicy(context, local.node()).replicas() == 0) {
-      return Optional.empty();
-    }
-    String until =
-        keepsOne && replicas == 1 ? "until --finish" : "until the first replica has its fresh copy";
-    return Optional.of(
-        context.settings().synchronous().strict()
-            ? "warning: with synchronous.strict, commits wait " + until
-            : "warning: the primary confirms commits alone, and nobody can take over, "
-                + until
-                + ". With synchronous.strict they would wait");
-  }
-
   private void prepare(Plan.Builder plan, Server next, List<Member> replicas) {
     plan.step(
             Step.named("note the programs")
@@ -244,14 +235,18 @@ final class Upgrade {
                   }
                 })
                 .action(step -> {
-                  work.deleteOld();
-                  OwnedFiles.deleteTree(work.folder());
+                  new Staging(old).clear();
                   new PgUpgrade(old, next, work.folder()).initdb();
-                }))
-        .step(node.locking());
+                }));
   }
 
-  private void addBreak(Plan.Builder plan, Server next, Optional<Member> kept) {
+  private void addBreak(
+      Plan.Builder plan,
+      Server next,
+      ReplicaChoice choice,
+      Optional<Followers> followers,
+      int jobs) {
+    Optional<Member> kept = choice.wayBack();
     EngineNode engine = local.node();
     Candidate self = new LocalCandidate(context).of(engine);
     Assignment assignment = PlannedStop.assignment(context, record);
@@ -269,8 +264,8 @@ final class Upgrade {
         .steps(RoleSteps.before(engine.stop(), RunTrace.of(context)::stopWrites))
         .step(
             Step.named("secure the last commits")
-                .description("Check that the way back and the backups have the whole log")
-                .action(step -> secure(kept, step)))
+                .description("Check that the replicas and the backups have the whole log")
+                .action(step -> secure(choice, step)))
         .step(
             Step.named("release the role")
                 .description("Disarm failover, so that no replica takes over")
@@ -282,7 +277,8 @@ final class Upgrade {
         .step(
             Step.named("run pg_upgrade")
                 .description("Rewrite the catalogs, and link the tables' files")
-                .action(step -> identity = work.upgrade(next, step)))
+                .action(step -> identity = work.upgrade(next, jobs, followers.isPresent(), step)))
+        .steps(followers.map(this::sending).stream().toList())
         .step(
             Step.named("record the new version")
                 .description(
@@ -302,17 +298,30 @@ final class Upgrade {
         .steps(clients.ending(assignment::primary));
   }
 
-  private void secure(Optional<Member> kept, StepContext step) throws InterruptedException {
+  private Step sending(Followers followers) {
+    return Step.named("send the new catalogs")
+        .description("Let " + followers.names() + " fetch all but the tables' files, over TLS")
+        .action(step -> followers.send(to, lastCheckpoint, step));
+  }
+
+  private void secure(ReplicaChoice choice, StepContext step) throws InterruptedException {
     ControlFile control = old.data().control();
-    Position end = control.checkpoint().next().on(control.timeline());
-    if (kept.isPresent()) {
+    if (!control.cleanlyStopped()) {
+      throw new EnvironmentException(
+          "the primary did not stop cleanly, its state is '%s': see its log, then run this again"
+              .formatted(control.state()));
+    }
+    lastCheckpoint = control.checkpoint();
+    Position end = lastCheckpoint.next().on(control.timeline());
+    for (Member replica :
+        Iterables.concat(choice.followers(), choice.wayBack().stream().toList())) {
       step.await(
-          kept.get().instanceId() + ", the way back, to have the whole log",
+          replica.instanceId() + " to have the whole log",
           old.settings().connectTimeout(),
           () ->
               local
                   .node()
-                  .standingOf(kept.get())
+                  .standingOf(replica)
                   .position()
                   .filter(at -> at.reaches(end))
                   .isPresent());

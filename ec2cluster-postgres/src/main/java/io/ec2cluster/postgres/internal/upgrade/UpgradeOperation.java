@@ -2,6 +2,7 @@ package io.ec2cluster.postgres.internal.upgrade;
 
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.internal.commands.maintenance.MajorVersions;
+import io.ec2cluster.internal.os.tls.OneTimeKey;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.primary.Site;
 import io.ec2cluster.internal.primary.steps.ServerClaim;
@@ -9,6 +10,7 @@ import io.ec2cluster.internal.primary.steps.ServerStatus;
 import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.postgres.UpgradeMajorOptions;
+import io.ec2cluster.postgres.internal.orders.Order;
 import io.ec2cluster.postgres.internal.server.NotedPrograms;
 import io.ec2cluster.postgres.internal.server.OtherVersion;
 import io.ec2cluster.postgres.internal.server.Server;
@@ -57,7 +59,7 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
     UpgradingNode node = node(context);
     if (Site.isStandby(node.engineNode())) {
       throw new RefusedException(
-          "this is a standby cluster, which has its source's version: upgrade the source, and create a new standby");
+          "this is a standby cluster, which has its source's version: upgrade the source, and create a new standby. If the source is lost, run 'ec2cluster standby promote --accept-data-loss' first");
     }
     Plan.Builder plan = Plan.builder();
     NodeLock planning = node.lockCommand();
@@ -80,7 +82,7 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
     if (options.finish()) {
       return new WayBack(node, record).finish();
     }
-    if (work.isUncommitted(record)) {
+    if (work.isUncommitted(record) && !work.isOvertaken(record)) {
       Plan.Builder plan =
           Plan.builder().step(node.locking()).step(new Upgrade.Settling(node).back());
       if (!options.undo()) {
@@ -88,7 +90,7 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
             .step(
                 Step.named("upgrade anew")
                     .description("Check every node again, and upgrade")
-                    .action(step -> node.run(choose(node, options))));
+                    .action(step -> node.run(choose(node, options), step)));
       }
       return plan.build();
     }
@@ -102,10 +104,8 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
         throw new RefusedException(
             "an upgrade begins on the primary: run this on " + record.owner());
       }
-      return Plan.builder()
-          .step(node.locking())
-          .add(new ReplicaUpgrade(node, record).follow(options.binDirectory()))
-          .build();
+      return new ReplicaUpgrade(node, record)
+          .followByHand(options.binDirectory(), options.acceptDataLoss());
     }
     if (!current.equals(Optional.of(to))) {
       return new Upgrade(node, record, options).plan();
@@ -131,6 +131,8 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
                 "expected a running replica: run 'ec2cluster init' there, or 'ec2cluster leave'");
           }
           new Preconditions(server, next).require(context.progress());
+          // Fetching the catalogs needs openssl, and by then the primary has stopped.
+          var _ = OneTimeKey.create(context.commands(), context.time().now());
           yield Plan.empty();
         }
         yield Plan.builder()
@@ -139,10 +141,20 @@ public final class UpgradeOperation implements Change.Planner<UpgradeMajorOption
                     .action(step -> NotedPrograms.of(server).write(server.layout(), next.layout())))
             .build();
       }
+      case CATCH_UP -> new LinkingReplica(node.server()).catchUp(order);
+      case FETCH -> new LinkingReplica(node.server()).fetch(order, node.record());
+      case JOIN -> new ReplicaUpgrade(node, node.record()).join();
       case RETIRE -> new ReplicaUpgrade(node, node.record()).retire();
-      case FOLLOW -> new ReplicaUpgrade(node, node.record()).follow(Optional.empty());
+      case FOLLOW -> new ReplicaUpgrade(node, node.record()).follow(Optional.empty(), false);
       case RESIGN -> new WayBack(node, node.record()).resign();
     };
+  }
+
+  @Override
+  public boolean isWithoutPrimary(String order) {
+    return Order.taskOf(order)
+        .filter(task -> task == Order.Task.FETCH || task == Order.Task.JOIN)
+        .isPresent();
   }
 
   @Override

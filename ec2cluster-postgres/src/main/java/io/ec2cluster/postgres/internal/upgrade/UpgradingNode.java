@@ -6,11 +6,7 @@ import io.ec2cluster.Outcome;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Report;
 import io.ec2cluster.internal.commands.role.RoleOperations;
-import io.ec2cluster.internal.health.members.WorkRequest;
-import io.ec2cluster.internal.health.members.WorkRequests;
-import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.internal.plan.NestedPlan;
-import io.ec2cluster.internal.plan.NestedStepContext;
 import io.ec2cluster.internal.plan.NodeLock;
 import io.ec2cluster.internal.primary.election.Candidate;
 import io.ec2cluster.internal.primary.failover.AgentClient;
@@ -19,6 +15,8 @@ import io.ec2cluster.internal.primary.steps.Membership;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
+import io.ec2cluster.postgres.internal.orders.Agents;
+import io.ec2cluster.postgres.internal.orders.Order;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.role.NodeData;
@@ -46,7 +44,7 @@ final class UpgradingNode {
   private final OperationContext context;
   private final RoleEngine engine;
   private final Supplier<Server> servers;
-  private final Supplier<WorkRequests> requests;
+  private final Supplier<Agents> agents;
   private final Map<String, Member> seen = new TreeMap<>();
   private Optional<NodeLock> commandLock = Optional.empty();
   private Optional<NodeLock> nodeLock = Optional.empty();
@@ -55,7 +53,7 @@ final class UpgradingNode {
     this.context = context;
     this.engine = engine;
     this.servers = servers;
-    this.requests = Suppliers.memoize(() -> new WorkRequests(context, context.cloud().records()));
+    this.agents = Suppliers.memoize(() -> new Agents(servers.get()));
   }
 
   OperationContext context() {
@@ -120,35 +118,8 @@ final class UpgradingNode {
             == AgentClient.Status.ABSENT;
   }
 
-  /** Has a member's agent carry an order out, after the copy that it may have begun by itself. */
   void ask(Member member, Order order, StepContext step) throws InterruptedException {
-    TimeLimit limit = TimeLimit.of(step.time(), server().settings().cloneTimeout(), "");
-    StepContext quiet =
-        new NestedStepContext(step) {
-          private String last = "";
-
-          @Override
-          public void progress(String message) {
-            if (!message.equals(last)) {
-              super.progress(message);
-            }
-            last = message;
-          }
-        };
-    WorkRequest answer;
-    do {
-      answer =
-          requests
-              .get()
-              .ask(
-                  engine.id(),
-                  WorkRequest.Kind.UPGRADE,
-                  member,
-                  0,
-                  Optional.of(order.text()),
-                  quiet);
-    } while (answer.busy() && !limit.isOver());
-    WorkRequests.require(answer);
+    agents.get().ask(member, order, step);
   }
 
   /** Writes this node's data of another version into the role record, and returns the record. */
@@ -165,11 +136,21 @@ final class UpgradingNode {
 
   /** Runs a plan that could not be made before the steps ahead of it had run. */
   void run(Plan plan) throws InterruptedException {
+    var _ = completed(plan);
+  }
+
+  /** The same for a part of the result: what the plan leaves undone, the step leaves undone. */
+  void run(Plan plan, StepContext step) throws InterruptedException {
+    completed(plan).left().forEach(step::notDone);
+  }
+
+  private Report completed(Plan plan) throws InterruptedException {
     Report report = context.run(plan);
     if (report.outcome() == Outcome.REFUSED) {
       throw new RefusedException(report.message());
     }
     NestedPlan.require(report);
+    return report;
   }
 
   NodeLock lockCommand() {

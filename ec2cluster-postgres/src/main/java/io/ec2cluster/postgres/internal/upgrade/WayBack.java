@@ -14,6 +14,7 @@ import io.ec2cluster.internal.store.Members;
 import io.ec2cluster.internal.store.record.DataVersions;
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleView;
+import io.ec2cluster.postgres.internal.orders.Order;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.PromoteOptions;
@@ -48,7 +49,7 @@ record WayBack(UpgradingNode node, RoleRecord record) {
                 .action(step -> RoleSteps.roleStore(node.context()).endWayBack(unchanged())))
         .step(
             Step.named("copy to the replica")
-                .description("Give " + id + " the new version, and a fresh copy")
+                .description("Give " + id + " a fresh copy, and then delete its old data")
                 .action(step -> follow(id, step)))
         .build();
   }
@@ -56,7 +57,7 @@ record WayBack(UpgradingNode node, RoleRecord record) {
   private void follow(String id, StepContext step) throws InterruptedException {
     if (id.equals(node.self())) {
       node.locking().action().run(step);
-      node.run(new ReplicaUpgrade(node, node.record()).follow(Optional.empty()));
+      node.run(new ReplicaUpgrade(node, node.record()).follow(Optional.empty(), false), step);
       return;
     }
     Optional<Member> member =
@@ -82,21 +83,20 @@ record WayBack(UpgradingNode node, RoleRecord record) {
 
   /** The plan of {@code --undo} once the record has named the new data. */
   Plan take(boolean acceptsLoss) throws InterruptedException {
-    DataVersions versions = new DataVersions(record);
     // The record is about to forget the primary.
     var _ = node.others();
     Plan.Builder plan = Plan.builder();
-    if (versions.isWayBack(node.self())) {
-      leaveNewVersion(plan, versions, acceptsLoss);
-    } else if (isBeingTaken()) {
+    if (isBeingTaken()) {
       plan.step(node.locking());
     } else {
-      throw new RefusedException(
-          versions
-              .wayBack()
-              .map(kept -> "the way back is " + kept.instanceId() + ": run this there")
-              .orElse(
-                  "no upgrade is under way here, and the cluster has no way back. With backups, 'ec2cluster restore' brings a time before an upgrade back"));
+      DataDirectory data = node.server().data();
+      Optional<String> own =
+          data.isEmpty() || data.isUpgrading()
+              ? Optional.empty()
+              : Optional.of(data.control().systemIdentifier());
+      leaveNewVersion(
+          plan,
+          new UndoRules(record, node.self(), own).allow(() -> isStopped(record), acceptsLoss));
     }
     return plan.step(
             Step.named("promote the old version")
@@ -116,19 +116,7 @@ record WayBack(UpgradingNode node, RoleRecord record) {
             || RolePhase.PROMOTING.matches(record));
   }
 
-  private void leaveNewVersion(Plan.Builder plan, DataVersions versions, boolean acceptsLoss)
-      throws InterruptedException {
-    DataVersions.WayBack kept = versions.wayBack().orElseThrow();
-    DataDirectory data = node.server().data();
-    if (data.isEmpty() || !data.control().systemIdentifier().equals(kept.identity())) {
-      throw new RefusedException(
-          data.path()
-              + " no longer holds the data from before the upgrade: see 'ec2cluster restore'");
-    }
-    if (!acceptsLoss) {
-      throw new RefusedException(
-          "this discards all changes since the upgrade, and deletes the data of every other node. Nothing was changed; add --accept-data-loss if you mean that");
-    }
+  private void leaveNewVersion(Plan.Builder plan, DataVersions.WayBack kept) {
     plan.step(node.locking())
         .step(
             Step.named("stop the new version")
@@ -146,10 +134,17 @@ record WayBack(UpgradingNode node, RoleRecord record) {
                 .action(step -> {
                   RoleView view = unchanged();
                   RoleRecord now = view.record().orElseThrow();
-                  if (!isStopped(now) || !new DataVersions(now).isWayBack(node.self())) {
+                  if (!isStopped(now)
+                      || !new DataVersions(now).wayBack().equals(new DataVersions(record).wayBack())
+                      || !node.server()
+                          .data()
+                          .control()
+                          .systemIdentifier()
+                          .equals(kept.identity())) {
                     throw new RefusedException(
                         "the role record has changed meanwhile: run this again");
                   }
+                  new Staging(node.server()).clear();
                   var _ =
                       node.changeVersion(
                           view, kept.identity(), new DataVersions(now).withoutWayBack());

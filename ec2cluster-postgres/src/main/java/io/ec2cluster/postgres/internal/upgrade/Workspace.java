@@ -11,12 +11,13 @@ import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.DataDirectory;
 import io.ec2cluster.postgres.internal.server.OtherVersion;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The folder beside the primary's data in which it is upgraded. The data is moved there, so that
@@ -30,6 +31,8 @@ import java.util.Optional;
  *   <li>{@code old}, or nothing: the new data is in place. Both share their files, so the old must
  *       never run again.
  * </ul>
+ *
+ * <p>A replica has its {@link Staging} in the same folder.
  */
 record Workspace(Server server) {
   /** Gives the new data the user's settings, and any other file that no server has made. */
@@ -40,11 +43,19 @@ record Workspace(Server server) {
       for file in old/*; do
         case ${file#old/} in
           pg_upgrade_* | postmaster.* | backup_* | tablespace_map* | recovery.* | current_logfiles | ec2cluster.conf) continue ;;
-          log | pg_log) cp -al "$file" new/; continue ;;
+          log | pg_log) cp -alf "$file" new/; continue ;;
         esac
         [ -e "new/${file#old/}" ] || cp -a "$file" new/
       done
       sync -f new
+      """;
+
+  /** A replica's old data has a subfolder of its own in each tablespace. */
+  private static final String DELETE_TABLESPACE =
+      """
+      rm -rf "$0"/PG_"$1"_* || exit
+      place=$(readlink "$0")
+      case $place in */ec2cluster-old-*) [ ! -d "$place" ] || rmdir "$place" ;; esac
       """;
 
   Path folder() {
@@ -66,34 +77,62 @@ record Workspace(Server server) {
   /** Whether a run has begun here whose new data the role record does not name. */
   boolean isUncommitted(RoleRecord record) throws InterruptedException {
     return Files.exists(newData())
+        && Files.notExists(folder().resolve(Staging.NOTE))
         && !(server.data().isUpgrading()
             && new DataVersions(record).current().equals(Optional.of(versionOf(newData())))
             && record.isOwnedBy(server.instanceId()));
   }
 
-  private static int versionOf(Path data) {
+  /** Whether another node has gone on with another version than the one that a run began with. */
+  boolean isOvertaken(RoleRecord record) {
+    int own = versionOf(server.data().isUpgrading() ? oldData() : server.data().path());
+    return !record.isOwnedBy(server.instanceId())
+        && new DataVersions(record).current().filter(version -> version != own).isPresent();
+  }
+
+  /** 0 if there is no data. */
+  static int versionOf(Path data) {
     return Optional.ofNullable(Ints.tryParse(OwnedFiles.read(data.resolve("PG_VERSION")).strip()))
         .orElse(0);
   }
 
-  /** Upgrades the stopped server's data, and returns the identity of the result. */
-  String upgrade(Server next, StepContext step) throws InterruptedException {
+  /**
+   * Upgrades the stopped server's data, and returns the identity of the result.
+   *
+   * @param jobs how many databases are worked on at once
+   * @param packs whether replicas are to get the {@link Catalogs}
+   */
+  String upgrade(Server next, int jobs, boolean packs, StepContext step)
+      throws InterruptedException {
     PgUpgrade program = new PgUpgrade(server, next, folder());
     PgUpgrade.Settings settings = program.settings(Map.of());
     OwnedFiles.rename(server.data().path(), oldData());
-    program.link(oldData(), settings);
-    server
-        .programs()
-        .require(
-            server
-                .programs()
-                .as(List.of("/bin/sh", "-c", CARRY))
-                .in(folder())
-                .within(server.startTimeout()),
-            "carrying the settings over");
+    program.link(oldData(), settings, jobs);
+    if (packs) {
+      new Catalogs(this).pack();
+    }
+    carrySettings();
     server.files().write(newData().resolve(DataDirectory.ORIGIN), "");
-    LogVolume.keep(at(server, oldData()), newData(), step);
+    LogVolume.keep(serverOfOldData(), newData(), step);
     return next.data().control(newData()).systemIdentifier();
+  }
+
+  void carrySettings() throws InterruptedException {
+    run(script(CARRY), "carrying the settings over");
+  }
+
+  /** A shell script that runs in the folder as the server's user. Its first argument is $0. */
+  Command script(String text, String... arguments) {
+    return server
+        .programs()
+        .as(Stream.concat(Stream.of("/bin/sh", "-c", text), Stream.of(arguments)).toList())
+        .in(folder())
+        .within(server.settings().cloneTimeout());
+  }
+
+  /** Runs a command that must succeed, and returns its output. */
+  String run(Command command, String purpose) throws InterruptedException {
+    return server.programs().require(command, purpose).output();
   }
 
   /** Puts the new data in place, unless it is there. */
@@ -134,19 +173,16 @@ record Workspace(Server server) {
   /** Both versions have their folders in the same tablespaces, to which the old data has links. */
   private void deleteTablespaces(int version) throws InterruptedException {
     for (Path link : FileAccess.listIfPresent(oldData().resolve("pg_tblspc"), "*")) {
-      List<String> delete =
-          List.of("/bin/sh", "-c", "rm -rf \"$0\"/PG_" + version + "_*", link.toString());
-      server
-          .programs()
-          .require(
-              server.programs().as(delete).within(server.startTimeout()),
-              "deleting files in " + link);
+      run(
+          script(DELETE_TABLESPACE, link.toString(), Integer.toString(version)),
+          "deleting files in " + link);
     }
   }
 
-  private static Server at(Server node, Path data) {
-    PostgresLayout now = node.layout();
-    return node.with(
+  Server serverOfOldData() {
+    Path data = oldData();
+    PostgresLayout now = server.layout();
+    return server.with(
         new PostgresLayout(
             now.version(),
             now.binDirectory(),
