@@ -46,14 +46,14 @@ class PostgresReloadIT extends MaintenanceScenario {
 
     edit(all, "  settings:", "  users: {gone: {}}\n  settings:");
     nodes.sql(third, "ALTER SYSTEM SET work_mem = '7MB'");
-    assertThat(nodes.run(second, "restart", "--all", "--pending").expect(0).output())
+    assertThat(nodes.run(second, "restart", "--all", "--pending").expect(10).output())
         .contains(
             "on i-13: postgres.settings.work_mem has no effect", "ALTER SYSTEM RESET work_mem");
     assertThat(ask("SHOW work_mem")).containsExactly("9MB", "9MB", "7MB");
 
     edit(all, "  users: {gone: {}}\n", "");
     nodes.die(third, agent(third));
-    assertThat(nodes.run(second, "restart", "--all", "--pending").expect(0).output())
+    assertThat(nodes.run(second, "restart", "--all", "--pending").expect(10).output())
         .doesNotContain("on i-13: postgres.settings");
     assertThat(nodes.sql(first, "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'gone'"))
         .isEqualTo("f");
