@@ -86,7 +86,8 @@ class PostgresReloadIT extends MaintenanceScenario {
     }
     edit(one, "16MB", "20MB, work_mem: 9MB");
     edit(one, "engine: postgres", "engine: postgres\nbackup: {to: HOME/data.socket/backups}");
-    nodes.run(first, "reload").expect(0);
+    // That folder is missing, which each command says.
+    assertThat(nodes.run(first, "reload").expect(10).output()).contains("nothing is archived");
     assertThat(
             nodes.sql(
                 first, "SELECT current_setting('work_mem'), current_setting('shared_buffers')"))
@@ -95,10 +96,10 @@ class PostgresReloadIT extends MaintenanceScenario {
             inText("--metadata", first.folder().resolve("metadata.json").toString(), "status")
                 .output())
         .contains("i-11 waits for a restart: archive_mode, shared_buffers");
-    nodes.run(first, "restart", "--pending").expect(0);
+    nodes.run(first, "restart", "--pending").expect(10);
     assertThat(nodes.sql(first, "SHOW shared_buffers")).isEqualTo("20MB");
     assertThat(seen).as("the hook has seen the server run").content().contains("ready");
-    assertThat(nodes.run(first, "restart", "--pending").expect(0).steps())
+    assertThat(nodes.run(first, "restart", "--pending").expect(10).steps())
         .doesNotContain("stop postgres");
   }
 
