@@ -132,6 +132,7 @@ class LogsIT {
         [7] app@app HINT:  try secret street
         [7] app@app WARNING:  database system has the card secret
         [7] app@app LOG:  the card is secret
+        [8] ERROR:  role "secret" does not exist
         [8] ERROR:  could not extend file "secret": No space left on device
         ERROR: [082]: WAL segment was not archived
         """);
@@ -142,6 +143,6 @@ class LogsIT {
         .doesNotContain("secret")
         .contains("is ready", "syntax error", "1200.1 ms", "@host", "No space left", "[082]")
         .contains("2026-01-31 12:00:00.123 UTC [6] FATAL:  password authentication failed (hidden)")
-        .contains("[7] ERROR:  (hidden)");
+        .contains("[7] ERROR:  (hidden)", "[8] ERROR:  role (hidden)");
   }
 }
