@@ -202,7 +202,7 @@ class ElbAwsIT {
   }
 
   private static ToolResult run(Tool tool, List<String> common, String... words) {
-    return tool.start(arguments(common, words)).await();
+    return tool.run(arguments(common, words));
   }
 
   private static List<String> arguments(List<String> common, String... words) {

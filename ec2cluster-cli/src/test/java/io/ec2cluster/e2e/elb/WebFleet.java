@@ -186,7 +186,7 @@ public final class WebFleet implements AutoCloseable {
   }
 
   ToolResult run(int number, String... command) {
-    return startTool(number, command).await();
+    return tool.run(arguments(number, command));
   }
 
   /** A command in a process that dies at a step. */

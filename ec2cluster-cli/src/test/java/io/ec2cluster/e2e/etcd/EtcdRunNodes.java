@@ -55,7 +55,7 @@ public final class EtcdRunNodes implements AutoCloseable {
   public EtcdRunNodes(Path folder, List<Node> nodes) throws IOException {
     this.folder = folder;
     this.nodes = List.copyOf(nodes);
-    this.tool = new Tool(folder, ProcessUsage.ENVIRONMENT);
+    this.tool = new Tool(folder, Map.of());
     for (Node node : nodes) {
       describe(node);
     }
@@ -86,11 +86,11 @@ public final class EtcdRunNodes implements AutoCloseable {
 
   /** Starts the service of a node, where an etcd may run already. */
   void run(Node node) {
-    supervisors.put(node, start(node, "run"));
+    supervisors.put(node, tool.start(arguments(node, "run"), ProcessUsage.ENVIRONMENT));
   }
 
-  private ToolRun start(Node node, String operation) {
-    return tool.start(Tool.arguments(home(node), "etcd", operation));
+  private List<String> arguments(Node node, String operation) {
+    return Tool.arguments(home(node), "etcd", operation);
   }
 
   /** Where a node's files are. */
@@ -124,20 +124,19 @@ public final class EtcdRunNodes implements AutoCloseable {
   void awaitHealthy() throws InterruptedException {
     Time time = Time.system();
     long end = time.nanos() + TIMEOUT.toNanos();
-    ToolResult status = start(ALL.get(0), "status").await();
+    ToolResult status = tool.run(arguments(ALL.get(0), "status"));
     while (status.exitCode() != 0 || !allVote()) {
       if (time.nanos() - end >= 0) {
         throw new AssertionError("not healthy within " + TIMEOUT + ": " + status);
       }
       time.sleep(PAUSE);
-      status = start(ALL.get(0), "status").await();
+      status = tool.run(arguments(ALL.get(0), "status"));
     }
   }
 
   /** The text of {@code etcd status} for a healthy cluster. */
   String status() {
-    List<String> arguments = Tool.asText(Tool.arguments(home(ALL.get(0)), "etcd", "status"));
-    return tool.start(arguments).await().expect(0).output();
+    return tool.run(Tool.asText(arguments(ALL.get(0), "status"))).expect(0).output();
   }
 
   private boolean allVote() throws InterruptedException {

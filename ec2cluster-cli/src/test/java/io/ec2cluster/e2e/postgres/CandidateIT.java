@@ -96,11 +96,11 @@ class CandidateIT {
     String files = "cd \"$0\" && mkdir rest && seq -f rest/%g $(($(stat -f -c %d .) - 10))";
     assertThat(SmallDisk.shell(files + " | xargs touch", replica.data())).isTrue();
     agent(replica).await("/failover", UNAVAILABLE);
-    assertThat(nodes.start(primary, "failover").await().expect(DEGRADED).output())
+    assertThat(nodes.run(primary, "failover").expect(DEGRADED).output())
         .contains("cannot take over: the disk of " + replica.data() + " is full");
     assertThat(nodes.status(primary).expect(DEGRADED).output())
         .contains("on i-12 the disk of " + replica.data() + " is full: it has no inodes left");
-    ToolResult handover = nodes.start(primary, "handover").await();
+    ToolResult handover = nodes.run(primary, "handover");
     assertThat(handover.exitCode()).isNotZero();
     assertThat(handover.toString()).contains("i-12 cannot become the primary, because the disk");
     assertThat(nodes.primaryAddress()).contains(primary.address());

@@ -160,7 +160,7 @@ class ForwardingIT {
     assertThat(shop(newSecond, "SELECT count(*) FROM written")).isEqualTo("2");
     assertThatThrownBy(() -> connect(oldFirst, "shop"))
         .hasMessageContaining("too many connections");
-    newNodes.start(newSecond, "migrate", "finish").await().expect(0);
+    newNodes.run(newSecond, "migrate", "finish").expect(0);
   }
 
   private void found() throws SQLException {
@@ -223,7 +223,7 @@ class ForwardingIT {
         oldFirst,
         "SELECT count(*) FROM pg_replication_slots WHERE active AND database = 'shop'",
         "1");
-    assertThat(oldNodes.start(oldFirst, "status").await().output())
+    assertThat(oldNodes.run(oldFirst, "status").output())
         .contains(oldSecond.id())
         .doesNotContain("ec2cluster_migration");
   }
@@ -316,7 +316,7 @@ class ForwardingIT {
   }
 
   private void theOldClusterFollowsAHandoverAndOutlivesItsOwn() {
-    oldNodes.start(oldFirst, "handover").await().expect(0);
+    oldNodes.run(oldFirst, "handover").expect(0);
     assertLeadTo(newFirst);
     assertThat(migrate("status").output()).contains(oldSecond.address() + ":" + oldNodes.port());
     migrate("finish").expect(0);
@@ -329,7 +329,7 @@ class ForwardingIT {
           .isEmpty();
     }
 
-    newNodes.start(newFirst, "handover").await().expect(0);
+    newNodes.run(newFirst, "handover").expect(0);
 
     assertLeadTo(newSecond);
     assertForwards(oldNodes, OLD_NAME, NEW_NAME);
@@ -344,9 +344,9 @@ class ForwardingIT {
   }
 
   private void theOldNamesOutlastAShutdown() {
-    oldNodes.start(oldFirst, "leave", "--allow-empty", "--deadline", "0s").await().expect(0);
+    oldNodes.run(oldFirst, "leave", "--allow-empty", "--deadline", "0s").expect(0);
 
-    assertThat(oldNodes.start(oldSecond, "leave", "--last").await().expect(0).toString())
+    assertThat(oldNodes.run(oldSecond, "leave", "--last").expect(0).toString())
         .contains("its DNS names go on forwarding to " + NEW_NAME);
 
     assertForwards(oldNodes, OLD_NAME, NEW_NAME);

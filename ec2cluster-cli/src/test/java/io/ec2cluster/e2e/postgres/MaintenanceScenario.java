@@ -146,7 +146,7 @@ abstract class MaintenanceScenario {
                 "maindb"));
     words.addAll(List.of(command));
     try (Tool tool = new Tool(nodes.folder().resolve("laptop"), Map.of())) {
-      return tool.start(words).await();
+      return tool.run(words);
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ec2cluster.cli.DyingProgram.Moment;
 import io.ec2cluster.cli.DyingProgram.Signal;
 import io.ec2cluster.e2e.support.AwsFixture;
+import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.e2e.support.LifecycleNodes;
 import io.ec2cluster.e2e.support.RemoteShell;
 import io.ec2cluster.e2e.support.ServerFolder;
@@ -252,6 +253,14 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
   }
 
   @Override
+  public ToolResult run(Node node, String... command) {
+    return tool.run(
+        launchers.getOrDefault(node.id(), Tool.launcher()),
+        arguments(node, command),
+        environments.getOrDefault(node.id(), Map.of()));
+  }
+
+  @Override
   public ToolRun start(Node node, String... command) {
     return tool.start(
         launchers.getOrDefault(node.id(), Tool.launcher()),
@@ -285,11 +294,11 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
   }
 
   ToolResult init(Node node) {
-    return start(node, "init").await();
+    return run(node, "init");
   }
 
   ToolResult status(Node node) {
-    return start(node, "status").await();
+    return run(node, "status");
   }
 
   /** Runs a command in a process that is killed at a step. */
@@ -386,6 +395,7 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     CommandResult found = psql(node, sql);
     while (!found.output().strip().equals(answer) && System.nanoTime() < end) {
+      Eventually.pause();
       found = psql(node, sql);
     }
     assertThat(found.output().strip()).as(sql + " on " + node + found.errors()).isEqualTo(answer);

@@ -173,6 +173,14 @@ public final class RedisNodes implements LifecycleNodes<RedisNodes.Node> {
   }
 
   @Override
+  public ToolResult run(Node node, String... command) {
+    return tool.run(
+        launchers.getOrDefault(node.id(), Tool.launcher()),
+        arguments(node, command),
+        environments.getOrDefault(node.id(), Map.of()));
+  }
+
+  @Override
   public ToolRun start(Node node, String... command) {
     return tool.start(
         launchers.getOrDefault(node.id(), Tool.launcher()),

@@ -103,12 +103,12 @@ public final class ScriptNodes implements AutoCloseable {
   }
 
   public ToolResult init(int number) {
-    return startInit(number).await();
+    return run(number, "init");
   }
 
   /** Runs a command to its end. */
   public ToolResult run(int number, String... command) {
-    return start(number, command).await();
+    return tool.run(arguments(number, command));
   }
 
   /** Runs a command as on a laptop, with a node's configuration. It answers in text. */
@@ -118,7 +118,7 @@ public final class ScriptNodes implements AutoCloseable {
             List.of(
                 "--config", node(number).resolve("config.yaml").toString(), "--cluster", "maindb"));
     arguments.addAll(List.of(command));
-    return tool.start(arguments).await();
+    return tool.run(arguments);
   }
 
   public ToolRun start(int number, String... command) {

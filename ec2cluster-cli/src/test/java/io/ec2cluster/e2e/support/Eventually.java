@@ -11,6 +11,11 @@ public final class Eventually {
 
   private Eventually() {}
 
+  /** Leaves the processor to the nodes between two tries. */
+  public static void pause() {
+    Uninterruptibles.sleepUninterruptibly(PAUSE);
+  }
+
   /** Repeats assertions until they hold, for a minute at most. */
   public static void holds(Runnable assertions) {
     holds(Duration.ofMinutes(1), assertions);

@@ -26,6 +26,7 @@ public interface LifecycleNodes<N extends LifecycleNodes.Member> extends AutoClo
     Path folder();
   }
 
+  /** Starts a command in a process. */
   ToolRun start(N node, String... command);
 
   /** What else the commands of a node have in their environment from now on. */
@@ -34,16 +35,15 @@ public interface LifecycleNodes<N extends LifecycleNodes.Member> extends AutoClo
   /** Where the cluster's files are. */
   Path folder();
 
-  /** Runs a command to its end. */
-  default ToolResult run(N node, String... command) {
-    return start(node, command).await();
-  }
+  /** Runs a command to its end, on a thread unless it needs a process. */
+  ToolResult run(N node, String... command);
 
   /** Runs a command until it exits with code 0, for a minute at most; its result. */
   default ToolResult awaitSuccess(N node, String... command) {
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     ToolResult result = run(node, command);
     while (result.exitCode() != 0 && System.nanoTime() - end < 0) {
+      Eventually.pause();
       result = run(node, command);
     }
     return result.expect(0);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.DynamicTest;
  */
 final class StepKiller {
   private static final int KILLED = 137;
-  private static final int LIMIT = 10;
+  private static final int LIMIT = 50;
 
   /** The name of each such step contains one of these. */
   private static final List<String> ENGINE_WORDS =
@@ -115,6 +115,7 @@ final class StepKiller {
   static ToolResult onceUnlocked(Supplier<ToolResult> command) {
     ToolResult result = command.get();
     for (int i = 0; i < LIMIT && result.output().contains("another operation on"); i++) {
+      Eventually.pause();
       result = command.get();
     }
     return result;

@@ -10,20 +10,25 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The shipped command, run as processes with their output in files. Closing it ends those that are
- * left.
+ * The shipped command, with its output in files. {@link #start} gives it a process, and {@link
+ * #run} a thread where that makes no difference. Closing it ends those that are left.
  */
 public final class Tool implements AutoCloseable {
   private static final Path JAVA = Path.of(System.getProperty("java.home"));
   private static final Path LAUNCHER = Path.of("bin", "ec2cluster").toAbsolutePath();
   private static final Path JAR = Path.of("target", "ec2cluster.jar").toAbsolutePath();
 
+  /** A service for which a test has no stand-in must not be looked for on the internet. */
+  private static final String NOWHERE = "http://127.0.0.1:1";
+
+  private final CommandThreads threads = new CommandThreads();
   private final Path folder;
   private final Path outputs;
   private final Map<String, String> environment;
@@ -71,6 +76,30 @@ public final class Tool implements AutoCloseable {
     List<String> changed = new ArrayList<>(arguments);
     changed.set(changed.indexOf("--output") + 1, "text");
     return changed;
+  }
+
+  /** Runs a command to its end, on a thread unless it needs a process. */
+  public ToolResult run(List<String> arguments) {
+    return run(LAUNCHER, arguments, Map.of());
+  }
+
+  /**
+   * Runs a command of some version to its end.
+   *
+   * @param more of its environment
+   */
+  public ToolResult run(Path launcher, List<String> arguments, Map<String, String> more) {
+    Map<String, String> given = new HashMap<>(environment);
+    given.putAll(more);
+    try {
+      Optional<ToolResult> onThread =
+          launcher.equals(LAUNCHER) && CommandThreads.suit(arguments, given)
+              ? threads.run(arguments, variables(more), outputs)
+              : Optional.empty();
+      return onThread.orElseGet(() -> start(launcher, arguments, more).await());
+    } catch (IOException e) {
+      throw new AssertionError(String.join(" ", arguments) + " does not start", e);
+    }
   }
 
   /** Starts a command through the launcher. */
@@ -129,6 +158,7 @@ public final class Tool implements AutoCloseable {
 
   @Override
   public void close() {
+    threads.close();
     for (Process process : started) {
       // onExit goes by the id, which a process that ended long ago may have left to another one.
       if (process.isAlive()) {
@@ -140,32 +170,39 @@ public final class Tool implements AutoCloseable {
 
   private ToolRun launch(List<String> command, Map<String, String> more) {
     try {
-      Path output = Files.createTempFile(outputs, "out", ".txt");
-      Path errors = Files.createTempFile(outputs, "err", ".txt");
+      OutputFiles files = OutputFiles.createIn(outputs);
       ProcessBuilder builder =
           new ProcessBuilder(command)
               .redirectInput(new File("/dev/null"))
-              .redirectOutput(output.toFile())
-              .redirectError(errors.toFile());
-      Map<String, String> variables = builder.environment();
-      variables.keySet().removeIf(key -> key.startsWith("AWS_") || key.startsWith("EC2CLUSTER_"));
-      variables.put("JAVA_HOME", JAVA.toString());
-      variables.put("PATH", PackagedServer.searchPath());
-      variables.put("EC2CLUSTER_JAVA_OPTS", String.join(" ", javaOptions()));
-      variables.put("AWS_CONFIG_FILE", "/dev/null");
-      variables.put("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
-      variables.putAll(environment);
-      variables.putAll(more);
-      if (!variables.containsKey("AWS_EC2_METADATA_SERVICE_ENDPOINT")) {
-        // Without keys the SDK would ask the machine's real metadata service.
-        variables.put("AWS_EC2_METADATA_DISABLED", "true");
-      }
+              .redirectOutput(files.output().toFile())
+              .redirectError(files.errors().toFile());
+      builder.environment().clear();
+      builder.environment().putAll(variables(more));
       Process process = builder.start();
       started.add(process);
-      return new ToolRun(process, output, errors);
+      return new ToolRun(process, files.output(), files.errors());
     } catch (IOException e) {
       throw new AssertionError(String.join(" ", command) + " does not start", e);
     }
+  }
+
+  /** The whole environment of a command. */
+  private Map<String, String> variables(Map<String, String> more) {
+    Map<String, String> variables = new HashMap<>(System.getenv());
+    variables.keySet().removeIf(key -> key.startsWith("AWS_") || key.startsWith("EC2CLUSTER_"));
+    variables.put("JAVA_HOME", JAVA.toString());
+    variables.put("PATH", PackagedServer.searchPath());
+    variables.put("EC2CLUSTER_JAVA_OPTS", String.join(" ", javaOptions()));
+    variables.put("AWS_CONFIG_FILE", "/dev/null");
+    variables.put("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
+    variables.put("AWS_ENDPOINT_URL", NOWHERE);
+    variables.putAll(environment);
+    variables.putAll(more);
+    if (!variables.containsKey("AWS_EC2_METADATA_SERVICE_ENDPOINT")) {
+      // Without keys the SDK would ask the machine's real metadata service.
+      variables.put("AWS_EC2_METADATA_DISABLED", "true");
+    }
+    return variables;
   }
 
   /**

@@ -1,15 +1,12 @@
 package io.ec2cluster.e2e.support;
 
-import io.ec2cluster.testing.standin.TestSecrets;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** A command that was started. */
 public record ToolRun(Process process, Path output, Path errors) {
-  private static final long TIMEOUT_SECONDS = 180;
+  static final long TIMEOUT_SECONDS = 180;
   private static final long PAUSE_NANOS = 20_000_000;
 
   /** Waits for its end. */
@@ -43,13 +40,6 @@ public record ToolRun(Process process, Path output, Path errors) {
   }
 
   private ToolResult result(int exitCode) {
-    try {
-      ToolResult result =
-          new ToolResult(exitCode, Files.readString(output), Files.readString(errors));
-      TestSecrets.assertNoneIn(result.output() + result.errors());
-      return result;
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
+    return new OutputFiles(output, errors).result(exitCode);
   }
 }
