@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -213,35 +214,43 @@ public final class OperationRun implements NodeContext.PlanExecution {
     List<String> all = new ArrayList<>(notes);
     all.addAll(metadataNotes());
     all.addAll(result.notes());
-    return new Report(
-        engine.id(),
-        operation,
-        isAboutNode() ? quietly(context::cluster) : context.settings().cluster(),
-        isAboutNode() ? quietly(() -> context.cloud().metadata().instanceId()) : Optional.empty(),
-        context.role().map(NodeContext.RoleInReport::role).map(Role::label),
-        context.role().map(role -> OptionalLong.of(role.epoch())).orElse(OptionalLong.empty()),
-        result.outcome(),
-        result.message(),
-        dryRun,
-        result.steps(),
-        all,
-        result.outcome() == Outcome.DONE && !dryRun
-            ? Optional.of(quietly(context::conclusion).flatMap(text -> text).orElse(ended(result)))
-            : Optional.empty());
+    Optional<String> cluster =
+        isAboutNode() ? quietly(context::cluster) : context.settings().cluster();
+    Optional<String> instance =
+        isAboutNode() ? quietly(() -> context.cloud().metadata().instanceId()) : Optional.empty();
+    Function<Optional<String>, Report> concluded =
+        conclusion ->
+            new Report(
+                engine.id(),
+                operation,
+                cluster,
+                instance,
+                context.role().map(NodeContext.RoleInReport::role).map(Role::label),
+                context
+                    .role()
+                    .map(role -> OptionalLong.of(role.epoch()))
+                    .orElse(OptionalLong.empty()),
+                result.outcome(),
+                result.message(),
+                dryRun,
+                result.steps(),
+                all,
+                conclusion);
+    Report bare = concluded.apply(Optional.empty());
+    return result.outcome() == Outcome.DONE && !dryRun
+        ? concluded.apply(
+            Optional.of(quietly(context::conclusion).flatMap(text -> text).orElse(ended(bare))))
+        : bare;
   }
 
   /** For people, to whom the number of the steps says nothing. */
-  private static String ended(RunResult result) {
-    if (result.steps().stream().anyMatch(OperationRun::hasLeftSomething)) {
+  private static String ended(Report report) {
+    if (!report.left().isEmpty()) {
       return "partly done";
     }
-    return result.steps().stream().anyMatch(step -> step.outcome() == StepOutcome.DONE)
+    return report.steps().stream().anyMatch(step -> step.outcome() == StepOutcome.DONE)
         ? "done"
         : "nothing to do";
-  }
-
-  private static boolean hasLeftSomething(Report.StepReport step) {
-    return step.outcome() == StepOutcome.NOT_DONE && !step.detail().isEmpty();
   }
 
   private List<String> metadataNotes() {
