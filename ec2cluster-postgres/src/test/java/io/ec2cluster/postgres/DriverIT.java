@@ -16,6 +16,7 @@ import io.ec2cluster.testing.standin.AgentStandIns;
 import io.ec2cluster.testing.standin.SilentRelay;
 import java.io.IOException;
 import java.io.StringReader;
+import java.io.StringWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -53,6 +54,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
+import org.postgresql.core.BaseConnection;
 import org.postgresql.util.PSQLException;
 import org.slf4j.Logger;
 
@@ -342,6 +345,59 @@ class DriverIT {
         insert + "; DO 'BEGIN RAISE WARNING ''canceling wait for synchronous replication''; END'");
     connection.commit();
     assertThat(ask(connection, "SELECT count(*) FROM cancelled")).isEqualTo("7");
+  }
+
+  @Test
+  void aCancelledCommitOfACopyHasAnUnknownOutcome() throws Exception {
+    cluster.sql(server, "CREATE TABLE copied (n int)");
+    String copy = "COPY copied FROM STDIN";
+    Connection connection = connect("");
+    CopyManager given = connection.unwrap(PGConnection.class).getCopyAPI();
+    CopyManager made = new CopyManager(connection.unwrap(BaseConnection.class));
+    letCommitsWaitFor("nobody");
+    try {
+      assertCancelled(() -> given.copyIn(copy, new StringReader("1")));
+      assertCancelled(() -> made.copyIn(copy, new StringReader("2")));
+      assertCancelled(() ->
+          given.copyOut(
+              "COPY (INSERT INTO copied VALUES (3) RETURNING n) TO STDOUT", new StringWriter()));
+    } finally {
+      letCommitsWaitFor("");
+    }
+
+    assertThat(given.copyIn(copy, new StringReader("4"))).isOne();
+    StringWriter rows = new StringWriter();
+    assertThat(given.copyOut("COPY copied TO STDOUT", rows)).isEqualTo(4);
+    assertThat(rows).hasToString("1\n2\n3\n4\n");
+  }
+
+  @Test
+  void aCancelledCommitIsSeenInASessionThatAsksOnlyForErrors() throws Exception {
+    cluster.sql(server, "CREATE TABLE quiet (n int)");
+    String insert = "INSERT INTO quiet VALUES (1)";
+    Connection connection = connect("&options=-c%20client_min_messages%3Derror");
+    Statement statement = connection.createStatement();
+    letCommitsWaitFor("nobody");
+    try {
+      assertCancelled(() -> statement.execute(insert));
+      for (String hiding :
+          List.of("SET client_min_messages TO ERROR", "RESET ALL", "DISCARD ALL")) {
+        statement.execute(hiding);
+        assertCancelled(() -> statement.execute(insert));
+      }
+      connection.setAutoCommit(false);
+      statement.execute("SET LOCAL client_min_messages = error");
+      statement.execute("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; " + insert);
+      assertCancelled(() -> {
+        connection.commit();
+        return "";
+      });
+    } finally {
+      letCommitsWaitFor("");
+    }
+
+    assertThat(ask(connect(""), "SHOW client_min_messages")).isEqualTo("notice");
+    connect("&replication=true&assumeMinServerVersion=11").close();
   }
 
   /** The checkpointer puts the list in force. */

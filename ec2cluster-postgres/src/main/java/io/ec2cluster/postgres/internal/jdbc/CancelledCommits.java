@@ -1,11 +1,14 @@
 package io.ec2cluster.postgres.internal.jdbc;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.core.BaseConnection;
 import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
@@ -19,6 +22,9 @@ final class CancelledCommits {
    * its text depends on the server's language.
    */
   private static final String ROUTINE = "SyncRepWaitForLSN";
+
+  private static final Pattern HIDES_WARNINGS =
+      Pattern.compile("(?i)client_min_messages|(reset|discard)\\s+all");
 
   private CancelledCommits() {}
 
@@ -42,14 +48,39 @@ final class CancelledCommits {
   /** Makes a call that may commit. A connection keeps its warnings, so only new ones count. */
   static <T extends @Nullable Object> T commit(
       Connection connection, LostConnectionErrors.Call<T> call) throws SQLException {
+    SQLWarning last = lastWarning(connection);
+    T result = call.run();
+    requireNoneAfter(last, connection);
+    return result;
+  }
+
+  static @Nullable SQLWarning lastWarning(Connection connection) throws SQLException {
     SQLWarning last = connection.getWarnings();
     while (last != null && last.getNextWarning() != null) {
       last = last.getNextWarning();
     }
-    T result = call.run();
+    return last;
+  }
+
+  /** Checks the warnings that a connection has got since {@link #lastWarning}. */
+  static void requireNoneAfter(@Nullable SQLWarning last, Connection connection)
+      throws SQLException {
     SQLWarning first = connection.getWarnings();
     requireNoneFrom(last == null ? first : last.getNextWarning(), null);
-    return result;
+  }
+
+  /** Whether some SQL may have stopped the server from sending warnings. */
+  static boolean mayHideWarnings(@Nullable String sql) {
+    return sql != null && HIDES_WARNINGS.matcher(sql).find();
+  }
+
+  /** Has the server send warnings. Neither statement begins a transaction or takes a snapshot. */
+  static void showWarnings(BaseConnection connection) throws SQLException {
+    try (ResultSet level = connection.execSQLQuery("SHOW client_min_messages")) {
+      if (level.next() && "error".equals(level.getString(1))) {
+        connection.execSQLUpdate("SET client_min_messages = warning");
+      }
+    }
   }
 
   private static void requireNoneFrom(@Nullable SQLWarning first, @Nullable SQLException later)

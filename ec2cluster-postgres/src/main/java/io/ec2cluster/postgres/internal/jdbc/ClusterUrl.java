@@ -164,6 +164,11 @@ public final class ClusterUrl {
     return target;
   }
 
+  /** Whether its connections speak the protocol of replication, which refuses usual statements. */
+  boolean isForReplication() {
+    return PGProperty.REPLICATION.isPresent(all);
+  }
+
   Duration loginTimeout() {
     return loginTimeout;
   }

@@ -7,10 +7,18 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGStatement;
+import org.postgresql.copy.CopyDual;
+import org.postgresql.copy.CopyIn;
+import org.postgresql.copy.CopyManager;
+import org.postgresql.copy.CopyOperation;
+import org.postgresql.copy.CopyOut;
 import org.postgresql.core.BaseConnection;
+import org.postgresql.core.QueryExecutor;
 
 /**
  * Passes the calls of a connection on to pgjdbc, through {@link LostConnectionErrors} and {@link
@@ -32,7 +40,7 @@ final class ConnectionProxy {
     return new ConnectionProxy(connection.unwrap(BaseConnection.class), session).proxy;
   }
 
-  private static Object wrap(Calls calls, Class<?>... types) {
+  private static Object wrap(InvocationHandler calls, Class<?>... types) {
     return Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(), types, calls);
   }
 
@@ -62,10 +70,12 @@ final class ConnectionProxy {
         outcomes.onClose();
       }
       String sql = first instanceof String text ? text : prepared;
-      LostConnectionErrors.Call<@Nullable Object> call = () -> forward(method, arguments);
+      LostConnectionErrors.Call<@Nullable Object> call = () -> forward(target, method, arguments);
       Object result =
           switch (name) {
             case "createStatement", "prepareStatement", "prepareCall" -> outcomes.other(true, call);
+            case "getCopyAPI" -> new CopyManager((BaseConnection) proxy);
+            case "getQueryExecutor" -> watchingCopies();
             case "commit" -> commit(call);
             case "setAutoCommit" ->
                 Boolean.TRUE.equals(first) ? commit(call) : outcomes.other(true, call);
@@ -85,30 +95,68 @@ final class ConnectionProxy {
         throws SQLException {
       return outcomes.<@Nullable Object>execute(
           sql,
-          () ->
-              target instanceof Statement statement
-                  ? CancelledCommits.<@Nullable Object>execute(statement, call)
-                  : call.run());
+          () -> {
+            Object result =
+                target instanceof Statement statement
+                    ? CancelledCommits.<@Nullable Object>execute(statement, call)
+                    : call.run();
+            if (CancelledCommits.mayHideWarnings(sql)) {
+              CancelledCommits.showWarnings(connection);
+            }
+            return result;
+          });
     }
+  }
 
-    private @Nullable Object forward(Method method, Object @Nullable [] arguments)
-        throws SQLException {
-      try {
-        return method.invoke(target, arguments);
-      } catch (InvocationTargetException thrown) {
-        Throwable cause = thrown.getTargetException();
-        if (cause instanceof SQLException failed) {
-          throw failed;
-        }
-        if (cause instanceof Error error) {
-          throw error;
-        }
-        throw cause instanceof RuntimeException unchecked
-            ? unchecked
-            : new IllegalStateException(cause);
-      } catch (IllegalAccessException unexpected) {
-        throw new IllegalStateException(unexpected);
+  /** Every {@link CopyManager} begins its copies through the connection's executor. */
+  private Object watchingCopies() {
+    QueryExecutor executor = connection.getQueryExecutor();
+    return wrap(
+        (_, method, arguments) -> {
+          if (!method.getName().equals("startCopy")) {
+            return forward(executor, method, arguments);
+          }
+          SQLWarning last = CancelledCommits.lastWarning(connection);
+          return forward(executor, method, arguments) instanceof CopyOperation copy
+              ? watching(copy, last)
+              : null;
+        },
+        QueryExecutor.class);
+  }
+
+  /** With auto-commit, the call that ends a copy commits it. Its warnings go to the connection. */
+  private Object watching(CopyOperation copy, @Nullable SQLWarning last) {
+    return wrap(
+        (_, method, arguments) -> {
+          Object result = forward(copy, method, arguments);
+          if (method.getName().equals("endCopy")
+              || (method.getName().equals("readFromCopy") && !copy.isActive())) {
+            CancelledCommits.requireNoneAfter(last, connection);
+          }
+          return result;
+        },
+        Stream.of(CopyDual.class, CopyIn.class, CopyOut.class)
+            .filter(type -> type.isInstance(copy))
+            .toArray(Class<?>[]::new));
+  }
+
+  private static @Nullable Object forward(
+      Object target, Method method, Object @Nullable [] arguments) throws SQLException {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException thrown) {
+      Throwable cause = thrown.getTargetException();
+      if (cause instanceof SQLException failed) {
+        throw failed;
       }
+      if (cause instanceof Error error) {
+        throw error;
+      }
+      throw cause instanceof RuntimeException unchecked
+          ? unchecked
+          : new IllegalStateException(cause);
+    } catch (IllegalAccessException unexpected) {
+      throw new IllegalStateException(unexpected);
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
+import org.postgresql.core.BaseConnection;
 import org.slf4j.LoggerFactory;
 
 /** One connection of pgjdbc, which any thread can abort from its login on. Thread-safe. */
@@ -82,6 +83,9 @@ final class Session {
       throw new SQLException(
           aborted.orElse(server.isPrimary() ? "it runs as a replica" : "it runs as a primary"),
           CANNOT_CONNECT_NOW);
+    }
+    if (server.isPrimary() && !url.isForReplication()) {
+      CancelledCommits.showWarnings(opened.unwrap(BaseConnection.class));
     }
     return opened;
   }
