@@ -250,6 +250,15 @@ public interface Backups {
     return List.of();
   }
 
+  /**
+   * The users that are in force on this node, by each source that can tell now. A restore is
+   * refused if a source's text changes while the cluster serves beside the fetch. Empty by default,
+   * which is right for an engine whose users are no part of its data.
+   */
+  default Map<String, String> usersInForce() throws InterruptedException {
+    return Map.of();
+  }
+
   /** Why the running primary's log does not reach the repository; empty by default. */
   default Optional<String> archiveProblem() throws InterruptedException {
     return Optional.empty();

@@ -6,6 +6,8 @@ import static io.ec2cluster.e2e.postgres.BackedUpNodes.configure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
+import io.ec2cluster.e2e.support.ToolRun;
+import io.ec2cluster.testing.standin.Signals;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,6 +81,47 @@ class RestoredUsersIT {
     assertThat(admittedWith(NEW)).containsExactly("app", "shop", "shop_clone");
     assertThat(nodes.sql(node, "SELECT rolcreatedb FROM pg_roles WHERE rolname = 'app'"))
         .isEqualTo("f");
+  }
+
+  @Test
+  void aLoginThatIsTakenAwayDuringTheFetchDoesNotComeBack() throws Exception {
+    store("ssm/reports", LEAKED);
+    store("ssm/app", LEAKED);
+    store("ssm/next", NEW);
+    configure(
+        node,
+        "  user:",
+        """
+          users: {%sapp: {password: 'ssm:/app', admin: true}}
+          hba: ["host postgres reports,app 127.0.0.0/8 scram-sha-256"]
+          user:\
+        """
+            .formatted(REPORTS));
+    backed.found(node);
+    String time = backed.write(node, 2);
+    backed.write(node, 3);
+
+    for (List<String> edit :
+        List.of(
+            List.of(REPORTS, ""), List.of("ssm:/app", "ssm:/next"), List.of(", admin: true", ""))) {
+      ToolRun restore =
+          nodes.startWithText(node, "restore", "--to", time, ACCEPT).awaitOutput("fetch the data");
+      Signals.send("STOP", restore.process().toHandle());
+      try {
+        configure(node, edit.getFirst(), edit.getLast());
+        nodes.run(node, "reload").expect(0);
+      } finally {
+        Signals.send("CONT", restore.process().toHandle());
+      }
+
+      assertThat(restore.await().expect(3).errors()).contains("has changed meanwhile");
+      assertThat(nodes.sql(node, ROWS)).isEqualTo("1,2,3");
+    }
+    backed.restore(node, time, ACCEPT).expect(0);
+
+    assertThat(nodes.sql(node, ROWS)).isEqualTo("1,2");
+    assertThat(admittedWith(LEAKED)).isEmpty();
+    assertThat(admittedWith(NEW)).containsExactly("app");
   }
 
   private static String secret(String user, String password) {

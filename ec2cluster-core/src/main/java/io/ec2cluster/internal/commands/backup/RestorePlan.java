@@ -1,5 +1,6 @@
 package io.ec2cluster.internal.commands.backup;
 
+import com.google.common.collect.Maps;
 import io.ec2cluster.DeadlineException;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.RefusedException;
@@ -84,6 +85,9 @@ final class RestorePlan {
 
   /** The version of the cluster's configuration whose users the restored data gets. */
   private final Optional<Long> configured;
+
+  /** Without such a version: the users before a fetch that a {@code reload} may overtake. */
+  private Map<String, String> users = Map.of();
 
   private final List<NodeLock> locks = new ArrayList<>();
   private Optional<RoleRecord> record;
@@ -207,6 +211,9 @@ final class RestorePlan {
     // The primary serves while a past time is fetched. Its latest state is known only once it has
     // stopped.
     boolean early = time.isPresent() && !options.discard();
+    if (early && configured.isEmpty()) {
+      users = backups.usersInForce();
+    }
     plan.finalizer(
             "delete what was not used",
             step -> {
@@ -246,7 +253,7 @@ final class RestorePlan {
     Optional<String> text = BackedUpConfig.in(source);
     if (store.isEmpty()
         || text.isEmpty()
-        || source.location().equals(repository.to())
+        || !context.settings().backup().from().equals(Optional.of(source.location()))
         || ConfigStore.at(store.get(), context).read().pointer().current().isPresent()) {
       return List.of();
     }
@@ -407,11 +414,16 @@ final class RestorePlan {
         .action(step -> {
           locks.add(repository.awaitLock(Optional.empty(), LOCK_TIMEOUT, step));
           reset.require();
-          if (!configVersion().equals(configured)) {
+          if (!configVersion().equals(configured) || haveUsersChanged()) {
             throw new RefusedException(
-                "the cluster's configuration has changed meanwhile, so the restored data may have users that were removed. The cluster is unchanged: run this again");
+                "the cluster's configuration has changed meanwhile, so the restored data may have users or passwords that were removed. The cluster is unchanged: run this again");
           }
         });
+  }
+
+  private boolean haveUsersChanged() throws InterruptedException {
+    return !users.isEmpty()
+        && !Maps.difference(users, backups.usersInForce()).entriesDiffering().isEmpty();
   }
 
   private Optional<Long> configVersion() {

@@ -9,9 +9,11 @@ import io.ec2cluster.internal.plan.NestedStepContext;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.PasswordVerifier;
 import io.ec2cluster.postgres.internal.format.PassFile;
+import io.ec2cluster.postgres.internal.format.UserMarks;
 import io.ec2cluster.postgres.internal.server.LastWorkingSettings;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.StepContext;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +26,10 @@ import java.util.stream.Stream;
 public final class RestoredUsers {
   private static final String VERIFIER =
       "SELECT rolpassword FROM pg_authid WHERE rolname = %s AND rolpassword IS NOT NULL;";
+
+  private static final String DECLARED =
+      "SELECT rolname, rolcanlogin, coalesce(rolpassword, '-') FROM pg_authid r JOIN pg_auth_members ON member = r.oid WHERE roleid = to_regrole('%s') ORDER BY 1;"
+          .formatted(UserMarks.OURS);
 
   private final Server restored;
   private final StepContext step;
@@ -39,6 +45,20 @@ public final class RestoredUsers {
         && RoleAndDatabaseCatalog.find(node).isPresent()) {
       new PasswordFiles(node).requireKnown();
     }
+  }
+
+  /**
+   * The node's note has the users and rights of its last reload. A running server also has their
+   * passwords, and as a replica what a reload on the primary has changed.
+   */
+  public static Map<String, String> inForce(Server node) throws InterruptedException {
+    Map<String, String> sources = new HashMap<>();
+    sources.put("note", node.inUse().notedUsersAndRights());
+    if (node.processes().postmaster().isPresent()
+        && RoleAndDatabaseCatalog.find(node).isPresent()) {
+      sources.put("server", node.sql().rows(DECLARED).toString());
+    }
+    return sources;
   }
 
   /** Changes the restored server. */

@@ -239,6 +239,11 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   }
 
   @Override
+  public Map<String, String> usersInForce() throws InterruptedException {
+    return RestoredUsers.inForce(servers.get());
+  }
+
+  @Override
   public Optional<String> archiveProblem() throws InterruptedException {
     List<String> archiver = servers.get().sql().probeOrFail(ARCHIVER).get(0);
     return notArchiving(archiver)

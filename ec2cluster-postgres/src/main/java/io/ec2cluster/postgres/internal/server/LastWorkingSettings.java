@@ -294,9 +294,14 @@ public final class LastWorkingSettings {
    * quotes nothing, so a name that contains a separator comes back in pieces.
    */
   public List<String> notedUsers() {
-    String text = noted().map(kept -> kept.detail(USERS)).orElse("");
+    String text = notedUsersAndRights();
     int end = text.indexOf("] [");
     return end > 1 ? Splitter.on(", ").splitToList(text.substring(1, end)) : List.of();
+  }
+
+  /** A text that changes when a configuration with other users, rights or databases has worked. */
+  public String notedUsersAndRights() {
+    return noted().map(kept -> kept.detail(USERS)).orElse("");
   }
 
   private String users() {
