@@ -8,6 +8,7 @@ import io.ec2cluster.Report;
 import io.ec2cluster.cli.internal.output.GlobalOptions;
 import io.ec2cluster.cli.internal.parser.CommandCall;
 import io.ec2cluster.cli.internal.stack.ClusterControl;
+import io.ec2cluster.cli.internal.stack.StackEngine;
 import io.ec2cluster.internal.commands.config.ConfigQueries;
 import io.ec2cluster.internal.health.status.FailoverReport;
 import io.ec2cluster.role.LeaseReport;
@@ -46,6 +47,22 @@ record OutsideControl(Core core, CommandCall call, String configuration) impleme
             Map.of(),
             "Hand over yourself, and run the command again to replace the last node");
     call.printer().printNotes(report.notes());
+  }
+
+  @Override
+  public void takeBackup(StackEngine engine) {
+    String operation = engine == StackEngine.ETCD ? "snapshot" : "backup now";
+    // The file of etcd in several regions names no engine.
+    Report report =
+        withConfiguration(configured ->
+            OperationCommand.change(
+                call,
+                configured,
+                engine.id(),
+                operation,
+                options(engine.id(), operation, Map.of()),
+                false));
+    call.printer().printNotes(report.orThrow().notes());
   }
 
   @Override
@@ -98,6 +115,11 @@ record OutsideControl(Core core, CommandCall call, String configuration) impleme
   }
 
   private <T> T configured(BiFunction<Core.Configured, String, T> work) {
+    return withConfiguration(
+        configured -> work.apply(configured, configured.engine().orElseThrow()));
+  }
+
+  private <T> T withConfiguration(Function<Core.Configured, T> work) {
     GlobalOptions given = call.options();
     return withFile(
         configuration,
@@ -112,7 +134,7 @@ record OutsideControl(Core core, CommandCall call, String configuration) impleme
                           given.output(),
                           false,
                           given.verbose()));
-          return work.apply(configured, configured.engine().orElseThrow());
+          return work.apply(configured);
         });
   }
 

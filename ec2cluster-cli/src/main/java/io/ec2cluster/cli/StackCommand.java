@@ -51,6 +51,7 @@ record StackCommand(Core core) {
               value = "also delete the volumes, backups and logs, for good",
               defaultValue = "false")
           boolean deleteData,
+      @Setting(value = "take no last backup", defaultValue = "false") boolean skipBackup,
       @Setting(value = "do not ask", defaultValue = "false") boolean yes) {}
 
   LazyCommand branch() {
@@ -73,9 +74,11 @@ record StackCommand(Core core) {
                             options.name(), options.parameter(), options.replaceNodes())),
                 command(
                     "delete",
-                    "delete a stack with its nodes and DNS records, and keep the data",
+                    "take a last backup, delete a stack with its nodes and DNS records, and keep the data",
                     DeleteOptions.class,
-                    (commands, options) -> commands.delete(options.name(), options.deleteData()))));
+                    (commands, options) ->
+                        commands.delete(
+                            options.name(), options.deleteData(), options.skipBackup()))));
   }
 
   private static StackPlan create(StackCommands commands, CreateOptions options) {

@@ -71,7 +71,7 @@ record DefaultEtcd(Ec2Cluster cluster, boolean dry) implements Etcd {
 
   @Override
   public Report snapshot(String to) {
-    return cluster.run(ENGINE, "snapshot", new SnapshotCommand.Options(to), dry);
+    return cluster.run(ENGINE, "snapshot", new SnapshotCommand.Options(Optional.of(to)), dry);
   }
 
   @Override

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 
 /** What the command line does, as a process: {@code OPERATION CONFIGURATION METADATA [WORD]}. */
 public final class NodeProgram {
@@ -57,7 +58,10 @@ public final class NodeProgram {
             case "upgrade-all" ->
                 change(cluster, "upgrade", new UpgradeCommand.Options(true, UPGRADE));
             case "snapshot" ->
-                change(cluster, "snapshot", new SnapshotCommand.Options(arguments[3]));
+                change(
+                    cluster,
+                    "snapshot",
+                    new SnapshotCommand.Options(Stream.of(arguments).skip(3).findFirst()));
             case "restore" ->
                 change(
                     cluster,

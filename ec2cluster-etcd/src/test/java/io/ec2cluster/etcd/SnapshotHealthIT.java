@@ -2,9 +2,11 @@ package io.ec2cluster.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,36 @@ class SnapshotHealthIT {
 
       assertThat(fixture.ask("status", "i-1", A).json()).contains("degraded", "/missing");
     }
+  }
+
+  @Test
+  void aRequestedSnapshotHasTheLatestRevisionOrFails(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Path folder = directory.resolve("backup");
+    try (NodeFixture fixture =
+        new NodeFixture(directory, "size: 1\n  snapshots: {to: %s}".formatted(folder))) {
+      fixture.run("i-1", A);
+      fixture.awaitMembers(Map.of("i-1", A));
+      fixture.await("one is kept", () -> fixture.logText("i-1").contains("kept snapshot"));
+      fixture.api(A).put("after", "the scheduled one");
+
+      assertThat(fixture.ask("snapshot", "i-9", "127.75.0.49").exitCode()).isZero();
+      assertThat(revisions(folder)).hasSize(2).doesNotHaveDuplicates();
+
+      Files.move(folder, directory.resolve("away"));
+      Files.createFile(folder);
+      NodeFixture.Output failed = fixture.ask("snapshot", "i-9", "127.75.0.49");
+      assertThat(failed.exitCode()).isEqualTo(5);
+      assertThat(failed.json()).contains("no snapshot was kept", folder.toString());
+    }
+  }
+
+  private static List<String> revisions(Path folder) throws IOException {
+    return MoreFiles.listFiles(folder).stream()
+        .map(Path::toString)
+        .filter(name -> name.endsWith(".snapshot"))
+        .map(name -> name.substring(name.lastIndexOf("-r")))
+        .toList();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.AgentHttpClient;
 import io.ec2cluster.e2e.support.AwsFixture;
 import io.ec2cluster.e2e.support.ToolResult;
+import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import io.ec2cluster.testing.standin.MotoAccount;
 import io.ec2cluster.testing.standin.MotoExtension;
@@ -117,6 +118,30 @@ class RedisBackupIT {
       nodes.run(next, "restore", "--to", "latest").expect(0);
       assertThat(writer.get()).isGreaterThan(1);
       assertThat(nodes.ask(next, "GET", "confirmed")).isEqualTo(writer.get().toString());
+    }
+  }
+
+  @Test
+  void aMachineOutsideGetsABackupFromThePrimarysAgentOrAFailure() throws IOException {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node gone = nodes.failingOver(inFolder(nodes, 11), agentPort);
+      Node outside = nodes.failingOver(inFolder(nodes, 12), agentPort);
+      nodes.run(gone, "init").expect(0);
+      nodes.run(gone, "backup", "now").expect(0);
+      ToolRun agent = nodes.start(gone, "agent");
+      nodes.await(gone, "OK", "SET", "key", "after the last scheduled backup");
+      Path backups = nodes.folder().resolve("backups");
+      Path away = Files.move(backups, backups.resolveSibling("away"));
+
+      assertThat(nodes.run(outside, "backup", "now").expect(5).toString())
+          .contains("on i-11", backups.toString());
+
+      Files.move(away, backups);
+      nodes.run(outside, "backup", "now").expect(0);
+      var _ = agent.process().destroyForcibly().onExit().join();
+      nodes.kill(gone);
+      nodes.run(outside, "restore", "--to", "latest", ACCEPT).expect(0);
+      assertThat(nodes.ask(outside, "GET", "key")).isEqualTo("after the last scheduled backup");
     }
   }
 

@@ -13,6 +13,9 @@ public interface ClusterControl {
   /** Makes a replica the primary, or throws. */
   void handOver();
 
+  /** Lets the backups hold every write that was confirmed before this call, or throws. */
+  void takeBackup(StackEngine engine);
+
   /** Stores the configuration that the nodes have from their user data, unless one is stored. */
   void storeConfiguration();
 }

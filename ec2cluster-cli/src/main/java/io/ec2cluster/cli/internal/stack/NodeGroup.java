@@ -133,9 +133,14 @@ record NodeGroup(AwsAccount aws, AutoScalingGroup described) {
         .isPresent();
   }
 
-  /** Begins to end all instances, whatever protects them. AWS sets a status only after that. */
+  /** Whether its deletion has begun. AWS sets a status only then. */
+  boolean isEnding() {
+    return described.status() != null;
+  }
+
+  /** Begins to end all instances, whatever protects them. */
   void delete() {
-    if (described.status() == null) {
+    if (!isEnding()) {
       aws.unless(
           "autoscaling:DeleteAutoScalingGroup",
           () ->

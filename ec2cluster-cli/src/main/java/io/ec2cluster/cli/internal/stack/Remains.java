@@ -61,8 +61,7 @@ final class Remains {
       }
     }
     for (DeployedStack stack : history) {
-      made(stack, stack.engine().bucketResource())
-          .filter(this::holdsOnlyOurs)
+      findOwnBucket(stack)
           .ifPresent(bucket ->
               items.add(
                   new Item(
@@ -102,6 +101,11 @@ final class Remains {
                       "ResourceNotFoundException")));
     }
     return items;
+  }
+
+  /** The bucket of a stack's backups, if that is among the {@link #data}. */
+  Optional<String> findOwnBucket(DeployedStack stack) {
+    return made(stack, stack.engine().bucketResource()).filter(this::holdsOnlyOurs);
   }
 
   private static boolean isDataOfNode(Volume volume) {

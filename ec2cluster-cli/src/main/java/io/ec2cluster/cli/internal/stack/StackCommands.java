@@ -85,10 +85,10 @@ public final class StackCommands {
     return new StackUpdate(this, name, parameters, replaceNodes).plan();
   }
 
-  /** Plans a deletion. */
-  public StackPlan delete(String name, boolean withData) {
+  /** Plans a deletion, which begins with a last backup unless that is skipped. */
+  public StackPlan delete(String name, boolean withData, boolean skipBackup) {
     require(ANY_NAME, name, "letters, digits and hyphens");
-    return new StackRemoval(stacks(), name, withData).plan();
+    return new StackRemoval(this, name, withData, skipBackup).plan();
   }
 
   private static void require(Pattern pattern, String name, String expected) {

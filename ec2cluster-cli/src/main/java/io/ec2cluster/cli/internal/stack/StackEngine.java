@@ -25,7 +25,8 @@ public enum StackEngine {
         .findFirst();
   }
 
-  String id() {
+  /** The engine's name in commands. */
+  public String id() {
     return Ascii.toLowerCase(name());
   }
 

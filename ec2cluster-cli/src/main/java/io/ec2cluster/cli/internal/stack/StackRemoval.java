@@ -1,20 +1,28 @@
 package io.ec2cluster.cli.internal.stack;
 
+import io.ec2cluster.DeadlineException;
+import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.RefusedException;
 import io.ec2cluster.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** {@code stack delete}. A second run goes on where the first has ended. */
 final class StackRemoval {
   private final Stacks stacks;
   private final String name;
   private final boolean withData;
+  private final boolean skipBackup;
+  private final Function<String, ClusterControl> control;
   private final List<DeployedStack> history = new ArrayList<>();
 
-  StackRemoval(Stacks stacks, String name, boolean withData) {
-    this.stacks = stacks;
+  StackRemoval(StackCommands commands, String name, boolean withData, boolean skipBackup) {
+    this.stacks = commands.stacks();
+    this.control = commands.control();
+    this.skipBackup = skipBackup;
     this.name = name;
     this.withData = withData;
     stacks.find(name).ifPresent(history::add);
@@ -52,12 +60,43 @@ final class StackRemoval {
       data.forEach(item -> gone.add(item + ", for good"));
       gone.add("the members' password and the topic, if 'stack create' has made them");
     }
+    Optional<DeployedStack> toBackUp =
+        history.stream().findFirst().filter(stack -> needsBackup(stack, remains));
     String text =
-        Findings.lines(
-            "In account %s, region %s, this deletes".formatted(aws.id, aws.region), gone);
+        (toBackUp.isPresent()
+                ? "A last backup comes first. Stop the clients now: it lacks what they write after it.\n"
+                : "")
+            + Findings.lines(
+                "In account %s, region %s, this deletes".formatted(aws.id, aws.region), gone);
     return new StackPlan(
         withData || gone.isEmpty() ? text : text + Findings.lines("The data stays", data),
-        () -> run(deletion, remains));
+        () -> {
+          toBackUp.ifPresent(this::backUp);
+          return run(deletion, remains);
+        });
+  }
+
+  /** A stack has outputs once its cluster has served. A second run finds its nodes ended. */
+  private boolean needsBackup(DeployedStack stack, Remains remains) {
+    return !skipBackup
+        && !(withData && remains.findOwnBucket(stack).isPresent())
+        && stack.outputs().containsKey(OperatorFile.OUTPUT)
+        && NodeGroup.find(stacks.aws(), stack).filter(group -> !group.isEnding()).isPresent();
+  }
+
+  private void backUp(DeployedStack stack) {
+    stacks.progress().say("taking a last backup");
+    try {
+      control
+          .apply(stack.outputs().getOrDefault(OperatorFile.OUTPUT, ""))
+          .takeBackup(stack.engine());
+    } catch (EnvironmentException | DeadlineException | RefusedException | UsageException failed) {
+      throw new RefusedException(
+          "no last backup is confirmed, so nothing was deleted: %s\nMend that and run the command again, or add --skip-backup. The newest writes %s"
+              .formatted(
+                  failed.getMessage(),
+                  withData ? "may then be lost for good" : "may then be only on the kept volumes"));
+    }
   }
 
   private StackPlan.Result run(Optional<StackDeletion> deletion, Remains remains) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.route53.model.RRType;
 
@@ -56,6 +58,47 @@ class StackDeletionIT extends OnStage {
                 .getParameters(request -> request.names("/ec2cluster/maindb/password"))
                 .parameters())
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void oneLastBackupIsTakenWhileTheNodesRun(StackEngine engine) {
+    var _ = stage.plan(NAME, engine).run().get();
+    stage.happened.clear();
+    stage.account.deny("DeleteStack");
+
+    assertThatThrownBy(() -> stage.delete(NAME, false)).hasMessageContaining("AccessDenied");
+    stage.account.allow("DeleteStack");
+    stage.delete(NAME, false);
+
+    assertThat(stage.happened).containsExactly("backup of %s with 3 nodes".formatted(engine.id()));
+  }
+
+  @Test
+  void withoutALastBackupNothingIsDeletedUnlessItIsSkipped() {
+    stage.create();
+    stage.backupFails = true;
+
+    assertRefused(() -> stage.delete(NAME, false), "did not take the request", "--skip-backup");
+    assertThat(stage.nodes).hasSize(3);
+
+    var _ = stage.commands().delete(NAME, false, true).run().get();
+    assertThat(stage.nodes).isEmpty();
+  }
+
+  @Test
+  void deletionWithTheDataNeedsALastBackupOnlyIfTheBucketStays() {
+    stage.create();
+    String bucket = stage.stack().output("BackupBucket");
+    stage.aws.s3.putObject(
+        request -> request.bucket(bucket).key("other"), RequestBody.fromString(""));
+    stage.backupFails = true;
+
+    assertRefused(() -> stage.delete(NAME, true), "lost for good");
+
+    stage.aws.s3.deleteObject(request -> request.bucket(bucket).key("other"));
+    stage.delete(NAME, true);
+    assertThat(buckets()).isEmpty();
   }
 
   @Test

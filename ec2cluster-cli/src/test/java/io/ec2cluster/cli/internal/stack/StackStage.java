@@ -1,6 +1,7 @@
 package io.ec2cluster.cli.internal.stack;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ec2cluster.DeadlineException;
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.Time;
 import io.ec2cluster.aws.AwsClients;
@@ -59,6 +60,7 @@ final class StackStage implements AccountStandIn.Machines, ClusterControl, AutoC
 
   volatile boolean setUpFails;
   volatile boolean handoverFails;
+  volatile boolean backupFails;
 
   /** The replicas that could not take over. */
   final Set<String> unsound = ConcurrentHashMap.newKeySet();
@@ -162,7 +164,7 @@ final class StackStage implements AccountStandIn.Machines, ClusterControl, AutoC
   }
 
   StackPlan.Result delete(String name, boolean withData) {
-    return commands().delete(name, withData).run().get();
+    return commands().delete(name, withData, false).run().get();
   }
 
   StacksStandIn.Stack stack() {
@@ -313,6 +315,14 @@ final class StackStage implements AccountStandIn.Machines, ClusterControl, AutoC
     }
     happened.add("handover");
     nodes.add(nodes.removeFirst());
+  }
+
+  @Override
+  public void takeBackup(StackEngine engine) {
+    if (backupFails) {
+      throw new DeadlineException("the agent did not take the request");
+    }
+    happened.add("backup of %s with %d nodes".formatted(engine.id(), nodes.size()));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.ec2cluster.internal.agent.common.ManagedEngine;
 import io.ec2cluster.internal.agent.monitor.Samples;
 import io.ec2cluster.internal.agent.rules.NodeAction.Result;
 import io.ec2cluster.internal.agent.rules.NodeSnapshot;
+import io.ec2cluster.internal.commands.backup.RequestedBackup;
 import io.ec2cluster.internal.commands.maintenance.MajorVersions;
 import io.ec2cluster.internal.commands.role.RoleOperations;
 import io.ec2cluster.internal.health.members.MemberFacts;
@@ -120,7 +121,7 @@ public final class WorkRequestWorker {
     Optional<WorkRequest> last = requests.get().read();
     Instant now = time.now();
     busy = last.isPresent() && now.isBefore(last.get().expires());
-    if (busy && last.filter(this::skipsRules).isPresent() && samples.isPublished()) {
+    if (busy && last.filter(this::isWithoutPrimary).isPresent() && samples.isPublished()) {
       // An upgrade has just started this primary, and wakes the agent until failover is armed.
       samples.leaseWanted().raise();
     }
@@ -173,10 +174,15 @@ public final class WorkRequestWorker {
   }
 
   /**
-   * Whether the request gets a thread of its own. The rules begin no work while heartbeats are
-   * missing, as they are while an upgrade has stopped the primary. The node's lock still applies.
+   * Whether the request gets a thread of its own. A backup takes too long for the rules' thread.
+   * The rules also begin no work while heartbeats are missing, as they are while an upgrade has
+   * stopped the primary. The node's lock still applies to an upgrade.
    */
   private boolean skipsRules(WorkRequest request) {
+    return request.kind() == WorkRequest.Kind.BACKUP || isWithoutPrimary(request);
+  }
+
+  private boolean isWithoutPrimary(WorkRequest request) {
     return request.kind() == WorkRequest.Kind.UPGRADE
         && MajorVersions.of(engine.engine())
             .filter(versions -> versions.isWithoutPrimary(request.argument().orElse("")))
@@ -214,7 +220,9 @@ public final class WorkRequestWorker {
         OperationRun.TaskResult ran =
             engine.attemptBecause(
                 "a command has asked to " + task(request.kind()),
-                RoleOperations.requested(engine.engine(), request));
+                request.kind() == WorkRequest.Kind.BACKUP
+                    ? RequestedBackup.onPrimary(engine.engine(), request)
+                    : RoleOperations.requested(engine.engine(), request));
         report = ran.report();
         locked = ran.lockHolder().isPresent();
       }
@@ -241,6 +249,7 @@ public final class WorkRequestWorker {
       case RESTART -> "restart the server";
       case RESTART_PENDING -> "restart the server if a setting needs that";
       case HANDOVER -> "hand over to a replica";
+      case BACKUP -> "take a backup";
       case UPGRADE -> "do its part of a major upgrade";
       case CONFIGURE -> "apply a new version of the cluster's configuration";
     };

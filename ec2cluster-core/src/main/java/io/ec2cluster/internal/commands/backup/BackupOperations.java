@@ -46,9 +46,11 @@ public final class BackupOperations {
     return List.of(
         new Change<>(
                 "backup now",
-                "Take a backup of this node, the primary",
+                "Take a backup of the primary, on it or from outside the cluster",
                 BackupOptions.class,
-                (context, options) -> now(engine, context, options.keep()))
+                (context, options) ->
+                    RequestedBackup.fromOutside(engine, context, options.keep())
+                        .orElseGet(() -> now(engine, context, options.keep())))
             .onOtherNodes(),
         new Query<>(
             "backup list",
@@ -92,7 +94,7 @@ public final class BackupOperations {
         : new RestorePlan(engine, context, options).plan();
   }
 
-  private static Plan plan(Step step) {
+  static Plan plan(Step step) {
     return Plan.builder().step(step).build();
   }
 
@@ -151,7 +153,7 @@ public final class BackupOperations {
         });
   }
 
-  private static Plan now(RoleEngine engine, OperationContext context, boolean keep) {
+  static Plan now(RoleEngine engine, OperationContext context, boolean keep) {
     BackupRepository repository = BackupRepository.of(engine, context);
     if (keep && !repository.backups().keepsNotes()) {
       throw new UsageException("--keep: the engine '" + engine.id() + "' cannot keep a backup");

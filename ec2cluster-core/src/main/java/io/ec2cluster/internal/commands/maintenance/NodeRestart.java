@@ -82,7 +82,7 @@ public final class NodeRestart {
   }
 
   /** The role record, which has to name a published primary. */
-  static RoleRecord published(OperationContext context) {
+  public static RoleRecord published(OperationContext context) {
     return published(RoleSteps.roleStore(context).view());
   }
 

@@ -146,7 +146,7 @@ public final class RequestedWork {
         yield new NodeRestart(context, engine)
             .restart(request.kind() == WorkRequest.Kind.RESTART_PENDING, request.acceptsLoss());
       }
-      case UPGRADE -> throw new IllegalStateException("planned above");
+      case UPGRADE, BACKUP -> throw new IllegalStateException("planned elsewhere");
       case HANDOVER ->
           handover.apply(
               new HandoverOptions(

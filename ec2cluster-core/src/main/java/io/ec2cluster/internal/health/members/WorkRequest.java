@@ -67,7 +67,9 @@ public record WorkRequest(
     /** Reload with the version that the store of the cluster's configuration is rolling out. */
     CONFIGURE,
     /** A part of a major upgrade. The argument is the engine's order. */
-    UPGRADE
+    UPGRADE,
+    /** Take a backup. With an argument, the backup is kept until somebody releases it. */
+    BACKUP
   }
 
   /** Whether it changes nothing. */
@@ -102,19 +104,22 @@ public record WorkRequest(
         id, other, member, epoch, argument, acceptsLoss, expires, taken, outcome, busy, message);
   }
 
-  /** The answer to a change that is done has text only if a step of it was not: the notes. */
+  /**
+   * The answer to a change that is done has its notes, if it is a backup or a step was not done.
+   */
   public WorkRequest answeredBy(Report report) {
     if (isQuestion() || report.outcome() != Outcome.DONE) {
       return answered(report.outcome(), report.conclusion().orElse(report.message()));
     }
-    boolean whole =
-        report.steps().stream().noneMatch(step -> step.outcome() == StepOutcome.NOT_DONE);
+    boolean silent =
+        kind != Kind.BACKUP
+            && report.steps().stream().noneMatch(step -> step.outcome() == StepOutcome.NOT_DONE);
     List<String> left = report.left();
     Stream<String> lines =
         Stream.concat(
             left.stream().map(what -> LEFT + what),
             report.notes().stream().filter(note -> !left.contains(note)));
-    return answered(Outcome.DONE, whole ? "" : lines.collect(Collectors.joining("\n")));
+    return answered(Outcome.DONE, silent ? "" : lines.collect(Collectors.joining("\n")));
   }
 
   /** What the member has left undone of a change that has run to its end. */

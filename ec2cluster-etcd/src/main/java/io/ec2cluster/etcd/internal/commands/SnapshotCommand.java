@@ -1,6 +1,7 @@
 package io.ec2cluster.etcd.internal.commands;
 
 import io.ec2cluster.EnvironmentException;
+import io.ec2cluster.UsageException;
 import io.ec2cluster.config.Setting;
 import io.ec2cluster.etcd.internal.api.EtcdId;
 import io.ec2cluster.etcd.internal.cluster.ClusterProbe;
@@ -17,6 +18,7 @@ import io.ec2cluster.etcd.internal.snapshot.SnapshotPlace;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotSettings;
 import io.ec2cluster.etcd.internal.snapshot.SnapshotTool;
 import io.ec2cluster.host.Machine;
+import io.ec2cluster.internal.os.text.Nonces;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Step;
@@ -38,10 +40,12 @@ public final class SnapshotCommand {
 
   /** The options of {@code etcd snapshot}. */
   public record Options(
-      @Setting("where it goes: a file, or s3://BUCKET/KEY; nothing is overwritten") String to) {}
+      @Setting(
+              "a new file, or s3://BUCKET/KEY; unset: the leader's node adds one to etcd.snapshots.to")
+          Optional<String> to) {}
 
-  private SnapshotCommand(OperationContext context, Options options) throws InterruptedException {
-    this.address = SnapshotAddress.parse("--to", options.to());
+  private SnapshotCommand(OperationContext context, String to) throws InterruptedException {
+    this.address = SnapshotAddress.parse("--to", to);
     this.factory = new NodeFactory(context);
     this.random = context.random();
     SnapshotFactory parts = new SnapshotFactory(context);
@@ -55,7 +59,10 @@ public final class SnapshotCommand {
   }
 
   public static Plan plan(OperationContext context, Options options) throws InterruptedException {
-    SnapshotCommand command = new SnapshotCommand(context, options);
+    if (options.to().isEmpty()) {
+      return byLeader(context);
+    }
+    SnapshotCommand command = new SnapshotCommand(context, options.to().get());
     String member = command.member(context);
     return Plan.builder()
         .step(
@@ -64,6 +71,25 @@ public final class SnapshotCommand {
                     "Take a snapshot of %s, restore it to try it, and keep it as %s"
                         .formatted(member, command.address))
                 .action(step -> command.take(member, step)))
+        .build();
+  }
+
+  /** Needs neither a way to the members nor the snapshot tool on this machine. */
+  private static Plan byLeader(OperationContext context) {
+    NodeFactory factory = new NodeFactory(context);
+    SnapshotSettings scheduled =
+        factory
+            .settings()
+            .snapshots()
+            .orElseThrow(() ->
+                new UsageException(
+                    "--to is required, because the configuration has no etcd.snapshots.to"));
+    SnapshotRequest request = new SnapshotRequest(factory);
+    return Plan.builder()
+        .step(
+            Step.named("ask for a snapshot")
+                .description("Let the leader's node take a snapshot into " + scheduled.to())
+                .action(step -> request.ask(Nonces.fresh(context.random()), step)))
         .build();
   }
 

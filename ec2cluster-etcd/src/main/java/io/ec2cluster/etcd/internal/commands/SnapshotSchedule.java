@@ -43,6 +43,7 @@ record SnapshotSchedule(
     boolean unasked,
     EtcdApi member,
     Supplier<SnapshotTaker> taker,
+    SnapshotRequest request,
     Time time,
     Consumer<String> reporter) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
@@ -87,6 +88,7 @@ record SnapshotSchedule(
             asked.isEmpty(),
             clients.api().at(clientUrl),
             taker,
+            new SnapshotRequest(factory),
             context.time(),
             message -> context.progress().progress(message)));
   }
@@ -113,7 +115,23 @@ record SnapshotSchedule(
         }
         logTail = message;
       }
-      time.sleep(pause);
+      answerRequestsFor(pause);
+    }
+  }
+
+  private void answerRequestsFor(Duration pause) throws InterruptedException {
+    long end = time.nanos() + pause.toNanos();
+    for (long left = pause.toNanos(); left > 0; left = end - time.nanos()) {
+      time.sleep(Comparators.min(SnapshotRequest.INTERVAL, Duration.ofNanos(left)));
+      try {
+        if (!unasked && leads()) {
+          request.answer(() -> take(claimedNames()));
+        }
+      } catch (InterruptedOperationException interrupted) {
+        throw new InterruptedException(interrupted.getMessage());
+      } catch (RuntimeException unknown) {
+        LOG.debug("the next round looks for a request again", unknown);
+      }
     }
   }
 
@@ -137,9 +155,14 @@ record SnapshotSchedule(
     }
   }
 
-  private Duration takeIfDue() throws InterruptedException {
+  private List<String> claimedNames() {
     List<String> names = place.names();
     series.claim(place, names, time.now());
+    return names;
+  }
+
+  private Duration takeIfDue() throws InterruptedException {
+    List<String> names = claimedNames();
     String cluster = series.prefix(names);
     Optional<Duration> left =
         SnapshotName.of(cluster, names, time.now()).stream()
@@ -154,6 +177,14 @@ record SnapshotSchedule(
     if (unasked) {
       requireRoom();
     }
+    var _ = take(names);
+    return settings.every();
+  }
+
+  /** Returns the sentence that says where the snapshot is. */
+  private String take(List<String> names) throws InterruptedException {
+    String cluster = series.prefix(names);
+    StringBuilder kept = new StringBuilder();
     taker
         .get()
         .take(
@@ -161,8 +192,9 @@ record SnapshotSchedule(
             (file, facts) -> {
               SnapshotName name = new SnapshotName(cluster, facts.time(), facts.revision());
               place.keep(name.toString(), file, facts);
-              reporter.accept(
+              kept.append(
                   "kept snapshot %s in %s: %d bytes".formatted(name, settings.to(), facts.size()));
+              reporter.accept(kept.toString());
             });
     series
         .rival(names)
@@ -171,7 +203,7 @@ record SnapshotSchedule(
                 "another cluster of this name writes to %s. If it is gone, delete %s there"
                     .formatted(settings.to(), mark)));
     prune(cluster);
-    return settings.every();
+    return kept.toString();
   }
 
   /** The state directory may share its disk with etcd's data, which must not run out of room. */
