@@ -175,7 +175,7 @@ install_etcd() {
 configure_database() {
   from='' members=''
   [ -z "${member_label:-}" ] || members="member-name: '$member_label{{n}}.$cluster.$zone'"
-  [ -z "$restore_from" ] || [ "$restore_from" = "s3://$bucket/$cluster" ] || from="from: '$restore_from', "
+  [ -z "$restore_from" ] || from="from: '$restore_from', "
   cat >"$etc/config.yaml" <<END
 cluster: $cluster
 engine: $engine

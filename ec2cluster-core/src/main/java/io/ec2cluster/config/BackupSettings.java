@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public record BackupSettings(
     @Setting("where backups are kept: s3://BUCKET/PREFIX, or a folder that all nodes share")
         Optional<String> to,
-    @Setting("another cluster's backups, from which a new cluster is restored; only read")
+    @Setting("the backups that a new cluster starts from: another cluster's, or those in 'to'")
         Optional<String> from,
     @Setting(value = "how often the primary's agent takes a backup", defaultValue = "1d")
         Duration every,
@@ -39,10 +39,9 @@ public record BackupSettings(
     from = from.map(text -> RepositoryLocation.require("from", text));
     options = ImmutableMap.copyOf(options);
     secretOptions = ImmutableMap.copyOf(secretOptions);
-    if (from.isPresent() && (to.isEmpty() || to.equals(from))) {
+    if (from.isPresent() && to.isEmpty()) {
       throw new InvalidSettingException(
-          "from",
-          "found " + SafeText.of(from.get()) + ", expected another location in 'to' beside it");
+          "from", "found " + SafeText.of(from.get()) + ", expected a location in 'to' beside it");
     }
     if (every.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new InvalidSettingException(

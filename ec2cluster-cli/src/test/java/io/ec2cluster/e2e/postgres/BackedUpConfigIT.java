@@ -4,8 +4,10 @@ import static io.ec2cluster.e2e.postgres.BackedUpNodes.ROWS;
 import static io.ec2cluster.e2e.postgres.BackedUpNodes.configure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
 import io.ec2cluster.e2e.postgres.PostgresNodes.Node;
 import io.ec2cluster.e2e.support.Eventually;
+import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.testing.standin.TestSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,6 +77,43 @@ class BackedUpConfigIT {
       } finally {
         original.reachArchive(true);
       }
+    }
+  }
+
+  @Test
+  void aSuccessorInTheSameRepositoryHasTheConfigurationAndTheRowsOfALastBackup()
+      throws IOException {
+    try (BackedUpNodes cluster = new BackedUpNodes("")) {
+      PostgresNodes nodes = cluster.nodes;
+      Node gone = node(cluster, 11, STORED.formatted("UTC"));
+      Node next = node(cluster, 12, "postgres: {users: {app: {password: 'ssm:/own'}}}");
+      Node outside = node(cluster, 13, STORED.formatted("UTC"));
+      store(cluster, "app", OLD);
+      store(cluster, "reports", OLD);
+      cluster.found(gone);
+      ToolRun agent = nodes.start(gone, "agent");
+      Path file =
+          Files.writeString(gone.folder().resolve("next.yaml"), STORED.formatted("Asia/Tokyo"));
+      nodes.run(gone, "config", "apply", file.toString()).expect(0);
+      nodes.sql(gone, "INSERT INTO kept VALUES (2)");
+
+      assertThat(nodes.run(outside, "backup", "now", "--keep").expect(0).output())
+          .contains("backup release");
+
+      var _ = agent.process().destroyForcibly().onExit().join();
+      nodes.kill(gone);
+      MoreFiles.deleteDirectoryContents(nodes.folder().resolve("cloud"));
+      MoreFiles.deleteDirectoryContents(nodes.folder().resolve("store"));
+      store(cluster, "own", NEW);
+      configure(next, "backup: {", "backup: {from: %s, ".formatted(cluster.repository));
+
+      assertThat(cluster.restore(next, "latest").expect(10).output())
+          .contains("the user 'reports' cannot log in");
+
+      assertThat(nodes.sql(next, ROWS)).isEqualTo("1,2");
+      assertThat(nodes.sql(next, "SHOW TimeZone")).isEqualTo("Asia/Tokyo");
+      assertThat(nodes.sql(next, "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'reports'"))
+          .isEqualTo("f");
     }
   }
 
