@@ -16,24 +16,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Each guarantee of {@code docs/reference/guarantees.md} names tests, and these run. */
+/**
+ * Each guarantee of {@code docs/reference/guarantees.md} names tests, of which one runs for every
+ * commit.
+ */
 class GuaranteesTest {
   /** A paragraph that begins in bold, and the list below it. */
   private static final Pattern GUARANTEE = Pattern.compile("(?m)^\\*\\*.*\\n(\\n(- .*\\n)+)?");
 
   private static final Pattern TEST = Pattern.compile("`([A-Z]\\w+)(?:\\.(\\w+))?`");
   private static final Pattern LEFT_OUT = Pattern.compile("@Disabled");
+  private static final Pattern LONG = Pattern.compile("Tag\\(\"ci\"\\)|@OnHosts");
+  private static final Pattern CLASS =
+      Pattern.compile("(?m)^(?:\\w+ )*class \\w+(?: extends (\\w+))?");
+  private static final Pattern IS_TEST = Pattern.compile("@(Test|ParameterizedTest|Property)\\b");
+
+  private final List<Path> sources = testSources();
+  private final List<String> fixed = Files.readAllLines(Path.of("../.ci/fixed"));
+
+  GuaranteesTest() throws IOException {}
 
   @Test
   void everyGuaranteeHasConditionsLimitsAndATest() throws IOException {
-    List<String> guarantees =
-        GUARANTEE
-            .matcher(Document.read("reference/guarantees.md").text())
-            .results()
-            .map(MatchResult::group)
-            .toList();
-
-    assertThat(guarantees)
+    assertThat(guarantees())
         .hasSizeGreaterThan(10)
         .allSatisfy(guarantee ->
             assertThat(guarantee)
@@ -50,12 +55,10 @@ class GuaranteesTest {
             .filter(line -> line.startsWith("- Test"))
             .flatMap(line -> TEST.matcher(line).results())
             .toList();
-    List<Path> sources = testSources();
 
     assertThat(tests).hasSizeGreaterThan(30);
     for (MatchResult test : tests) {
-      List<Path> files =
-          sources.stream().filter(file -> file.endsWith(test.group(1) + ".java")).toList();
+      List<Path> files = filesOf(test.group(1));
       assertThat(files).as("the source of %s", test.group()).isNotEmpty();
       for (Path file : files) {
         assertThat(LEFT_OUT.matcher(concerning(Files.readString(file), test.group(2))).find())
@@ -63,6 +66,73 @@ class GuaranteesTest {
             .isFalse();
       }
     }
+  }
+
+  @Test
+  void everyGuaranteeNamesATestOfTheFixedPart() throws IOException {
+    List<String> without = new ArrayList<>();
+    for (String guarantee : guarantees()) {
+      boolean found = false;
+      for (MatchResult test :
+          TEST.matcher(guarantee.substring(guarantee.indexOf("\n- Test"))).results().toList()) {
+        found |= isFixed(test.group(1), test.group(2));
+      }
+      if (!found) {
+        without.add(guarantee.lines().findFirst().orElseThrow());
+      }
+    }
+
+    assertThat(without)
+        .as("the guarantees that name neither a short test nor a class of .ci/fixed")
+        .isEmpty();
+  }
+
+  @Test
+  void aTestIsLongByItsOwnTagOrByThatOfItsClassOrSuperclass() throws IOException {
+    assertThat(isFixed("PostgresLifeIT", null)).isTrue();
+    assertThat(isFixed("AnswersIT", null)).isTrue();
+
+    assertThat(isFixed("ElbRollIT", "sixRestartsAtOnceAlsoLoseNoRequest")).isFalse();
+    assertThat(isFixed("PoolerIT", null)).isFalse();
+    assertThat(isFixed("PostgresManualIT", null)).isFalse();
+  }
+
+  /** Whether a class has a test that runs for every commit, or has this one. */
+  private boolean isFixed(String name, @Nullable String method) throws IOException {
+    if (fixed.stream().anyMatch(line -> line.matches("[\\w.]+\\." + name))) {
+      return true;
+    }
+    String source = Files.readString(filesOf(name).getFirst());
+    return !isLongClass(name)
+        && Splitter.on("\n\n")
+            .splitToStream(source)
+            .filter(paragraph -> method == null || paragraph.contains(" " + method + "("))
+            .anyMatch(IS_TEST.asPredicate().and(LONG.asPredicate().negate()));
+  }
+
+  private boolean isLongClass(String name) throws IOException {
+    for (Path file : filesOf(name)) {
+      String source = Files.readString(file);
+      MatchResult declaration = CLASS.matcher(source).results().findFirst().orElseThrow();
+      String parent = declaration.group(1);
+      if (LONG.matcher(source.substring(0, declaration.start())).find()
+          || (parent != null && isLongClass(parent))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private List<Path> filesOf(String name) {
+    return sources.stream().filter(file -> file.endsWith(name + ".java")).toList();
+  }
+
+  private static List<String> guarantees() throws IOException {
+    return GUARANTEE
+        .matcher(Document.read("reference/guarantees.md").text())
+        .results()
+        .map(MatchResult::group)
+        .toList();
   }
 
   /** A whole class, or the paragraphs that declare the class and one of its methods. */

@@ -2,9 +2,11 @@ package io.ec2cluster.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.ec2cluster.Ec2Cluster;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.NoSettings;
+import io.ec2cluster.internal.os.file.FileAccess;
 import io.ec2cluster.internal.os.state.NodeFile;
 import io.ec2cluster.internal.os.state.StateFile;
 import io.ec2cluster.internal.primary.Site;
@@ -15,6 +17,7 @@ import io.ec2cluster.role.BackupOptions;
 import io.ec2cluster.role.InitOptions;
 import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineCatalog;
+import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Plan;
 import io.ec2cluster.testing.standin.PackagedServer;
 import java.io.IOException;
@@ -27,7 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A cluster of one node with backups in a folder, whose operations run in the test's process. */
+/**
+ * A cluster with backups in a folder, whose operations run in the test's process. They run on its
+ * first node unless another is named.
+ */
 final class StandbySite implements AutoCloseable {
   private final TestCluster servers = new TestCluster();
   private final PostgresEngine engine = new PostgresEngine(PackagedServer.machine());
@@ -35,6 +41,7 @@ final class StandbySite implements AutoCloseable {
   private final String name;
   private final Node node;
   private String source = "";
+  private String more = "";
 
   StandbySite(String name, int number) {
     this.name = name;
@@ -43,14 +50,26 @@ final class StandbySite implements AutoCloseable {
 
   /** Names the source for the operations that follow. */
   void follow(StandbySite other, boolean stream) {
-    source =
-        "standby: {from: %s, stream: [%s]}"
-            .formatted(
-                other.repository,
-                stream ? "\"%s:%d\"".formatted(other.node.address(), other.servers.port()) : "");
+    follow(
+        other.repository(),
+        stream ? "\"%s:%d\"".formatted(other.node.address(), other.servers.port()) : "");
   }
 
-  private Ec2Cluster open() {
+  /** The same by the settings' values. */
+  void follow(String from, String stream) {
+    source = "standby: {from: %s, stream: [%s]}".formatted(from, stream);
+  }
+
+  void followNobody() {
+    source = "";
+  }
+
+  /** Gives the operations that follow these further lines of the configuration. */
+  void configure(String lines) {
+    more = lines;
+  }
+
+  private Ec2Cluster open(Node node) {
     Path file =
         write(
             servers.folder().resolve("config.yaml"),
@@ -69,6 +88,7 @@ final class StandbySite implements AutoCloseable {
               initdb-args: [--encoding=UTF8, --locale=C.UTF-8, --no-sync, --wal-segsize=1]
               settings: {fsync: "off", shared_buffers: 16MB, archive_timeout: 0, autovacuum: "off", wal_retrieve_retry_interval: 200ms}
               %7$s
+            %8$s
             """
                 .formatted(
                     name,
@@ -77,7 +97,8 @@ final class StandbySite implements AutoCloseable {
                     node.data(),
                     servers.port(),
                     TestCluster.serverUser(),
-                    source));
+                    source,
+                    more));
     return Ec2Cluster.builder()
         .catalog(EngineCatalog.of(engine))
         .configuration(file)
@@ -89,7 +110,11 @@ final class StandbySite implements AutoCloseable {
 
   /** Runs an operation, expects an exit code, and returns the message. */
   String run(String operation, Record options, int exitCode) {
-    try (Ec2Cluster cluster = open()) {
+    return run(node, operation, options, exitCode);
+  }
+
+  String run(Node on, String operation, Record options, int exitCode) {
+    try (Ec2Cluster cluster = open(on)) {
       Report report = cluster.run(PostgresEngine.ID, operation, options, false);
       assertThat(report.outcome().exitCode()).as(report.message()).isEqualTo(exitCode);
       return report.message();
@@ -100,18 +125,49 @@ final class StandbySite implements AutoCloseable {
     run("init", InitOptions.defaults(), 0);
   }
 
-  /** Runs a plan as the agent does. */
-  private void runAsAgent(Function<Site, Plan> planner) {
-    try (Ec2Cluster cluster = open()) {
+  /** Runs the plan that a function makes from an operation's context. */
+  Report run(Node on, Planner planner) {
+    try (Ec2Cluster cluster = open(on)) {
       Change<NoSettings> change =
           new Change<>(
-              "agent",
-              "The agent's work",
-              NoSettings.class,
-              (context, none) -> planner.apply(Site.of(engine.node(context)).orElseThrow()));
-      Report report = cluster.run(PostgresEngine.ID, change, new NoSettings(), false);
-      assertThat(report.outcome().exitCode()).as(report.message()).isZero();
+              "test", "A test's plan", NoSettings.class, (context, _) -> planner.plan(context));
+      return cluster.run(PostgresEngine.ID, change, new NoSettings(), false);
     }
+  }
+
+  interface Planner {
+    Plan plan(OperationContext context) throws InterruptedException;
+  }
+
+  PostgresEngine engine() {
+    return engine;
+  }
+
+  /** Runs a plan as the agent does. */
+  private void runAsAgent(Function<Site, Plan> planner) {
+    Report report =
+        run(node, context -> planner.apply(Site.of(engine.node(context)).orElseThrow()));
+    assertThat(report.outcome().exitCode()).as(report.message()).isZero();
+  }
+
+  /**
+   * What a refused command leaves as it was: the zone with the role record, the mark, and of each
+   * node its server's process and the folders beside its data.
+   */
+  List<Object> snapshot(Node... others) {
+    List<Object> all = new ArrayList<>();
+    all.add(read(servers.folder().resolve("cloud/zone/example.com.zone")));
+    all.add(mark());
+    for (Node one : Lists.asList(node, others)) {
+      all.add(read(one.data().resolve("postmaster.pid")).lines().findFirst());
+      all.add(Files.exists(one.data().resolve("standby.signal")));
+      all.add(
+          FileAccess.listIfPresent(one.data().resolveSibling(""), "data*").stream()
+              .filter(Files::isDirectory)
+              .sorted()
+              .toList());
+    }
+    return all;
   }
 
   Optional<String> whyMustStop() {
@@ -182,19 +238,13 @@ final class StandbySite implements AutoCloseable {
 
   /** Lets it look as if a command had been cut off here; empty ends that. */
   void noteDeparture(Optional<Departure> departure) {
-    try (Ec2Cluster cluster = open()) {
-      Change<NoSettings> change =
-          new Change<>(
-              "note",
-              "Note a departure",
-              NoSettings.class,
-              (context, none) -> {
-                StateFile file = NodeFile.STANDBY.of(context);
-                departure.ifPresentOrElse(one -> file.write(one.name()), file::delete);
-                return Plan.empty();
-              });
-      var _ = cluster.run(PostgresEngine.ID, change, new NoSettings(), false).orThrow();
-    }
+    Planner noting =
+        context -> {
+          StateFile file = NodeFile.STANDBY.of(context);
+          departure.ifPresentOrElse(one -> file.write(one.name()), file::delete);
+          return Plan.empty();
+        };
+    var _ = run(node, noting).orThrow();
   }
 
   /** Makes this a primary with the row 1 and a backup, and the other its standby. */

@@ -3,6 +3,7 @@ package io.ec2cluster.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.internal.os.process.ProcessCommands;
+import io.ec2cluster.internal.primary.steps.DataEpoch;
 import io.ec2cluster.internal.primary.steps.LocalCandidate;
 import io.ec2cluster.internal.primary.steps.RoleSteps;
 import io.ec2cluster.internal.store.record.DataVersions;
@@ -11,7 +12,9 @@ import io.ec2cluster.internal.store.record.RoleView;
 import io.ec2cluster.postgres.TestCluster.Node;
 import io.ec2cluster.role.PromoteOptions;
 import io.ec2cluster.spi.OperationContext;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,11 +48,21 @@ class UpgradeRefusalsIT {
   }
 
   @Test
-  void beforeAnUpgrade() {
+  void beforeAnUpgrade() throws InterruptedException {
     assertRefused(primary, to(version - 1), USAGE, "expected a later major version");
     assertRefused(primary, to(51), USAGE, "install postgresql-51");
     assertRefused(replica, to(version + 1), REFUSED, "run this on i-11");
     assertRefused(replica, undo(true), REFUSED, "has no way back");
+
+    String own = record().dataIdentity().orElseThrow();
+    // As if this data had come from an upgrade.
+    pretendUpgrade(Optional.empty());
+    changeVersion(
+        own,
+        new DataVersions(record()).upgraded(version - 1, own, version, Optional.of(replica.id())));
+    new DataEpoch(context).write(record().restoreEpoch());
+    var _ = cluster.init(primary).orThrow();
+    assertRefused(primary, toLater(), REFUSED, "the last upgrade still has its way back");
   }
 
   @Test
@@ -72,6 +85,7 @@ class UpgradeRefusalsIT {
   @Test
   void withoutAWayBackAReplicaWithTheOldDataIsTheLastResort() throws InterruptedException {
     pretendUpgrade(Optional.empty());
+    assertRefused(replica, toLater(), REFUSED, "expected a published primary that answers");
     cluster.stop(primary, "fast");
     PromoteOptions forced =
         new PromoteOptions(Optional.empty(), Optional.empty(), true, true, Optional.empty());
@@ -88,11 +102,24 @@ class UpgradeRefusalsIT {
   }
 
   private void pretendUpgrade(Optional<String> wayBack) throws InterruptedException {
+    changeVersion("1", new DataVersions(record()).upgraded(version, "1", version + 1, wayBack));
+  }
+
+  private void changeVersion(String identity, Map<String, String> fields)
+      throws InterruptedException {
     RoleView view = RoleSteps.roleStore(context).view();
     var _ =
         RoleSteps.transfer(context, new LocalCandidate(context).of(cluster.engine(primary)))
-            .changeVersion(
-                view, "1", new DataVersions(record()).upgraded(version, "1", version + 1, wayBack));
+            .changeVersion(view, identity, fields);
+  }
+
+  /** A script pretends the later programs. */
+  private UpgradeMajorOptions toLater() {
+    Path programs = cluster.folder();
+    TestCluster.script(
+        programs.resolve("postgres"), "echo 'postgres (PostgreSQL) %d.0'".formatted(version + 1));
+    return new UpgradeMajorOptions(
+        Optional.of(version + 1), Optional.of(programs), Optional.empty(), false, false, true);
   }
 
   private void assertRefused(Node node, UpgradeMajorOptions options, int code, String why) {

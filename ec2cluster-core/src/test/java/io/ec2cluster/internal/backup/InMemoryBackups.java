@@ -19,7 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 
 /** A repository that only knows which backups it has, and restores nothing. */
-public final class InMemoryBackups implements Backups {
+public class InMemoryBackups implements Backups {
   public final List<Backup> taken = new ArrayList<>();
   public int listings;
   public int failures;

@@ -8,6 +8,8 @@ import io.ec2cluster.ProgressListener;
 import io.ec2cluster.Report;
 import io.ec2cluster.config.ClusterSettings;
 import io.ec2cluster.config.ClusterSettings.CloudKind;
+import io.ec2cluster.config.Configuration;
+import io.ec2cluster.config.ConfigurationScope;
 import io.ec2cluster.config.NoSettings;
 import io.ec2cluster.dns.ChangeBatch;
 import io.ec2cluster.dns.DnsName;
@@ -30,14 +32,18 @@ import io.ec2cluster.role.LeaseCheckOptions;
 import io.ec2cluster.role.OwnerLife;
 import io.ec2cluster.role.RoleNames;
 import io.ec2cluster.role.StatusOptions;
+import io.ec2cluster.spi.Change;
 import io.ec2cluster.spi.EngineCatalog;
 import io.ec2cluster.spi.Fencing;
 import io.ec2cluster.spi.InstanceState;
+import io.ec2cluster.spi.OperationContext;
+import io.ec2cluster.spi.Plan;
 import io.ec2cluster.spi.Query;
 import io.ec2cluster.spi.StepContext;
 import io.ec2cluster.testing.FakeHostedZone;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +51,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Nodes i-1, i-2, … with engines in memory, over one zone; every operation through the facade. */
@@ -72,6 +80,10 @@ final class MemoryCluster {
   String named = "maindb";
 
   Optional<String> replicaName = Optional.of("replica.{{cluster}}.example.com");
+
+  /** Further lines of a configuration file. Without any, the nodes get their settings in code. */
+  String configured = "";
+
   ProgressListener listener = ProgressListener.none();
   private final Map<String, MemoryEngine> engines = new HashMap<>();
   private final Path state;
@@ -201,6 +213,24 @@ final class MemoryCluster {
     }
   }
 
+  /** Asks a question with the context that an operation on a node has. */
+  <T> T ask(int node, Function<OperationContext, T> question) {
+    List<T> answer = new ArrayList<>();
+    Change<NoSettings> asking =
+        new Change<>(
+            "ask",
+            "Ask a test's question",
+            NoSettings.class,
+            (context, _) -> {
+              answer.add(question.apply(context));
+              return Plan.empty();
+            });
+    try (Ec2Cluster cluster = facade(node)) {
+      var _ = cluster.run("memory", asking, new NoSettings(), true).orThrow();
+    }
+    return answer.getFirst();
+  }
+
   /** Runs the agent, until the thread is interrupted. */
   void agent(int node) {
     try (Ec2Cluster cluster = facade(node)) {
@@ -241,16 +271,23 @@ final class MemoryCluster {
         .toList();
   }
 
+  /** What a refused command leaves as it was: the zone, and each node's server and data. */
+  List<Object> snapshot() {
+    List<Object> all = new ArrayList<>(zone.contents());
+    new TreeMap<>(engines).values().forEach(one -> all.addAll(List.of(one.running, one.data)));
+    return all;
+  }
+
   /** Another operation works on a node, until it is closed. */
   NodeLock busy(int node, String operation) {
     return NodeLock.acquire(state.resolve("state"), "maindb", id(node), operation, time);
   }
 
   private Ec2Cluster facade(int node) {
-    return Ec2Cluster.builder()
+    Ec2Cluster.Builder builder = Ec2Cluster.builder();
+    return (configured.isEmpty() ? builder.settings(settings()) : builder.configuration(file()))
         .listener(listener)
         .catalog(EngineCatalog.of(engine(node)))
-        .settings(settings())
         .cloud(cloud(node))
         .environment(Map.of())
         .time(time)
@@ -268,6 +305,22 @@ final class MemoryCluster {
     marked.forEach(
         id -> cloud.instance(id, new InstanceState("running", OwnerLife.NOT_PROVEN, true)));
     return fences ? cloud.fencing(new Killing(cloud)) : cloud;
+  }
+
+  private Configuration file() {
+    return Configuration.parse(
+        "config.yaml",
+        """
+        engine: memory
+        cluster: %s
+        cloud: local
+        local-dir: %s
+        state-dir: %2$s/state
+        dns: {zone: example.com, primary-name: %s, replica-name: %s}
+        %s
+        """
+            .formatted(named, state, PRIMARY.text(), REPLICA.text(), configured),
+        ConfigurationScope.of(Map.of(), Map.of("memory", NoSettings.class)));
   }
 
   private ClusterSettings settings() {

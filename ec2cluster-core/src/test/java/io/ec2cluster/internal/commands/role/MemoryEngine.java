@@ -4,9 +4,11 @@ import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.role.NodeData;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
+import io.ec2cluster.spi.Backups;
 import io.ec2cluster.spi.EmptyReturn;
 import io.ec2cluster.spi.EngineNode;
 import io.ec2cluster.spi.Follower;
+import io.ec2cluster.spi.Maintenance;
 import io.ec2cluster.spi.Member;
 import io.ec2cluster.spi.OperationContext;
 import io.ec2cluster.spi.Position;
@@ -37,6 +39,8 @@ public class MemoryEngine implements RoleEngine, EngineNode {
   Optional<String> failingAct = Optional.empty();
   Optional<String> unfit = Optional.empty();
   Optional<String> problem = Optional.empty();
+  Optional<Backups> repository = Optional.empty();
+  Optional<Maintenance> upkeep = Optional.empty();
 
   /** Whether other nodes are let in. */
   boolean closed;
@@ -100,6 +104,16 @@ public class MemoryEngine implements RoleEngine, EngineNode {
   @Override
   public EngineNode node(OperationContext context) {
     return this;
+  }
+
+  @Override
+  public Optional<Backups> backups(OperationContext context) {
+    return repository;
+  }
+
+  @Override
+  public Optional<Maintenance> maintenance() {
+    return upkeep;
   }
 
   @Override
