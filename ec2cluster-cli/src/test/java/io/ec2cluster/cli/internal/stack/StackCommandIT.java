@@ -1,5 +1,12 @@
 package io.ec2cluster.cli.internal.stack;
 
+import io.ec2cluster.coordination.RecordKey;
+import io.ec2cluster.coordination.StoredRecord;
+import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
+import io.ec2cluster.coordination.RecordStore;
+import java.util.Random;
+import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.Time;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.e2e.support.Eventually;
@@ -95,6 +102,48 @@ class StackCommandIT extends OnStage {
         "etcd.group.auto-scaling-group",
         "certificates.authority",
         "/_config/maindb");
+  }
+
+  @Test
+  void aStackWithoutAPrimaryIsDeletedOnlyIfTheLastBackupIsSkipped()
+      throws IOException, InterruptedException {
+    stage.create();
+    String zone = stage.stack().parameter("HostedZoneId");
+    new ClusterRecords(stage.aws, zone, "maindb." + Zones.OWN, StackEngine.POSTGRES).delete();
+
+    expect(
+        start("", PROGRAM, "stack", "delete", "maindb", "--yes"),
+        3,
+        "Stop the clients",
+        "no last backup is confirmed",
+        "no published primary");
+    assertThat(stage.nodes).hasSize(3);
+
+    expect(start("", PROGRAM, "stack", "delete", "maindb", "--yes", "--skip-backup"), 0, "deleted");
+  }
+
+  @Test
+  void anEtcdStackIsDeletedOnceItsLeaderHasKeptASnapshot()
+      throws IOException, InterruptedException {
+    var _ = stage.plan("maindb", StackEngine.ETCD).run().get();
+    Time time = Time.system();
+    AwsRetry retry = new AwsRetry(time, new Random(), Duration.ofSeconds(30));
+    RecordStore records =
+        new RecordStore(
+            new DynamoDbTable(() -> stage.aws.dynamoDb, stage.stack().output("Table"), retry),
+            time,
+            new Random());
+
+    Process deletion = start("", PROGRAM, "stack", "delete", "maindb", "--yes");
+    Eventually.holds(
+        Duration.ofMinutes(1),
+        () -> assertThat(stage.folder.resolve("output")).content().contains("take the request"));
+    assertThat(stage.nodes).hasSize(3);
+    StoredRecord request =
+        records.read(RecordKey.of("etcd", "maindb", "snapshot-request")).orElseThrow();
+    assertThat(records.replace(request, request.value().replace("WANTED", "KEPT"))).isPresent();
+
+    expect(deletion, 0, "is deleted");
   }
 
   @Test
