@@ -54,7 +54,8 @@ public record InheritedConfig(String text, List<String> leftOut) {
   static InheritedConfig of(
       String engine, String backedUp, String initial, Predicate<String> readable) {
     Mapping all = parse(backedUp);
-    Mapping own = section(section(parse(initial), engine), USERS);
+    Mapping first = parse(initial);
+    Mapping own = section(section(first, engine), USERS);
     Mapping users = Mapping.empty(NAME);
     List<String> leftOut = new ArrayList<>();
     for (Map.Entry<String, ConfigNode.Entry> entry :
@@ -75,11 +76,11 @@ public record InheritedConfig(String text, List<String> leftOut) {
         users = users.with(entry.getKey(), entry.getValue().value());
       }
     }
-    Mapping ofEngine = withShape(section(all, engine), section(parse(initial), engine));
+    Mapping ofEngine = withShape(section(all, engine), section(first, engine));
     if (!users.entries().isEmpty() || !leftOut.isEmpty()) {
       ofEngine = ofEngine.with(USERS, users);
     }
-    Mapping merged = withShape(all, parse(initial));
+    Mapping merged = withShape(all, first);
     if (!ofEngine.entries().isEmpty()) {
       merged = merged.with(engine, ofEngine);
     }
