@@ -95,6 +95,25 @@ class MajorUpgradeReplicasIT extends MajorUpgradeScenario {
   }
 
   @Test
+  void theReplicaIsPromotedWithEveryCommitIfThePublishedPrimaryDiesBeforeFailoverIsArmed()
+      throws Exception {
+    start(second);
+    ToolRun run = nodes.start(first, command(UPGRADE)).awaitOutput("done: send the new catalogs");
+    agentOf(first).process().destroyForcibly().onExit().join();
+    run.awaitOutput("done: start the new version").process().destroyForcibly().onExit().join();
+    SqlWriter writer = nodes.writerByName();
+    try (writer) {
+      writer.awaitProgress();
+      losePrimary();
+
+      nodes.run(second, "promote").expect(0);
+    }
+
+    assertHasAll(second, writer);
+    assertThat(nodes.sql(second, VERSION)).isEqualTo(NEW);
+  }
+
+  @Test
   void theReplicaIsPromotedWithTheOldVersionIfThePrimaryDiesBeforeThat() {
     start(second);
     killAfter("send the new catalogs", UPGRADE);
