@@ -1,21 +1,21 @@
 package io.ec2cluster.cli.internal.stack;
 
-import io.ec2cluster.coordination.RecordKey;
-import io.ec2cluster.coordination.StoredRecord;
-import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
-import io.ec2cluster.coordination.RecordStore;
-import java.util.Random;
-import io.ec2cluster.aws.AwsRetry;
-import io.ec2cluster.Time;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ec2cluster.Time;
+import io.ec2cluster.aws.AwsRetry;
+import io.ec2cluster.coordination.RecordKey;
+import io.ec2cluster.coordination.RecordStore;
+import io.ec2cluster.coordination.StoredRecord;
 import io.ec2cluster.e2e.support.Eventually;
+import io.ec2cluster.internal.cloud.aws.DynamoDbTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
