@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 @Timeout(60)
 class LogsIT {
+  private static final String SYNC = "1:S 31 Jan 2026 12:00:00.123 * Full resync from master: ";
+
   private final Path folder;
   private final StandInPrograms machine;
 
@@ -73,8 +75,8 @@ class LogsIT {
 
   @Test
   void eachLineIsSentOnceAndAnIdleNodeAsksNothing() throws Exception {
-    machine.succeed("printf 'one \"\\\\\\377\\n\\n' >redis/a.log");
-    assertThat(send()).containsExactly("one \"\\");
+    machine.succeed("printf '%sone\"\\\\\\377\\n\\n' >redis/a.log".formatted(SYNC));
+    assertThat(send()).containsExactly(SYNC + "one\"\\");
     assertThat(folder.resolve("calls"))
         .content()
         .contains(
@@ -84,19 +86,19 @@ class LogsIT {
     assertThat(send()).isEmpty();
     assertThat(folder.resolve("calls")).isEmptyFile();
 
-    machine.succeed("echo two >>redis/a.log; touch outage");
+    machine.succeed("echo '%ssecond' >>redis/a.log; touch outage".formatted(SYNC));
     assertThat(send()).isEmpty();
 
-    machine.succeed("echo new >redis/a.log; rm outage");
-    assertThat(send()).containsExactly("two", "new");
+    machine.succeed("echo '%snew' >redis/a.log; rm outage".formatted(SYNC));
+    assertThat(send()).containsExactly(SYNC + "second", SYNC + "new");
   }
 
   @Test
   void aStreamThatExistsNeedsNoAwsCli() throws Exception {
     machine.add("curl", "echo \"$*\" >arguments; cp request events");
-    machine.succeed("echo one >redis/a.log");
+    machine.succeed("echo '%sone' >redis/a.log".formatted(SYNC));
 
-    assertThat(send()).containsExactly("one");
+    assertThat(send()).containsExactly(SYNC + "one");
     assertThat(folder.resolve("calls")).isEmptyFile();
     assertThat(folder.resolve("events")).content().contains("\"/ec2cluster/db\"", "\"i-1/server\"");
     assertThat(folder.resolve("arguments"))
@@ -109,7 +111,7 @@ class LogsIT {
 
   @Test
   void ofAFloodTheEndIsSent() throws Exception {
-    machine.succeed("seq 300000 >redis/a.log");
+    machine.add("journalctl", "seq 300000");
 
     assertThat(send()).hasSize(10_000).endsWith("300000");
   }
@@ -136,13 +138,64 @@ class LogsIT {
         [8] ERROR:  could not extend file "secret": No space left on device
         ERROR: [082]: WAL segment was not archived
         """);
-    Files.writeString(
-        folder.resolve("redis/a.log"), ">>> 'requirepass secret'\nredis://app:secret@host\n");
 
     assertThat(String.join("\n", send()))
         .doesNotContain("secret")
-        .contains("is ready", "syntax error", "1200.1 ms", "@host", "No space left", "[082]")
+        .contains("is ready", "syntax error", "1200.1 ms", "No space left", "[082]")
         .contains("2026-01-31 12:00:00.123 UTC [6] FATAL:  password authentication failed (hidden)")
         .contains("[7] ERROR:  (hidden)", "[8] ERROR:  role (hidden)");
+  }
+
+  @Test
+  void ofRedisTooOnlyWhatIsKnownToBeHarmlessIsSent() throws Exception {
+    Files.writeString(
+        folder.resolve("redis/a.log"),
+        """
+        7:M 31 Jan 2026 12:00:00.123 * Ready to accept connections
+        7:M 31 Jan 2026 12:00:00.123 # the card is secret
+        7:S 31 Jan 2026 12:00:00.123 * REPLICAOF 10.0.0.1:6379 enabled (user request from 'id=3 name=secret user=secret')
+        7:S 31 Jan 2026 12:00:00.123 # == CRITICAL == This replica is sending an error to its master: 'secret'
+        7:M 31 Jan 2026 12:00:00.123 # Client id=9 name=secret cmd=psync scheduled to be closed ASAP for overcoming of output buffer limits.
+        7:M 31 Jan 2026 12:00:00.123 # Write error saving DB on disk: No space left on device
+        7:M 31 Jan 2026 12:00:00.123 # Redis 7.0.15 crashed by signal: 11, si_code: 1
+        argv[1]: 'secret'
+        7:M 31 Jan 2026 12:00:00.123 # key 'secret' found in DB containing the following object:
+        7:signal-handler (1769860800) Received SIGTERM scheduling shutdown...
+        """);
+
+    assertThat(String.join("\n", send()))
+        .doesNotContain("secret")
+        .contains("7:M 31 Jan 2026 12:00:00.123 * Ready to accept connections", "# (hidden)")
+        .contains("10.0.0.1:6379 enabled", "== CRITICAL == (hidden)", "output buffer limits")
+        .contains("No space left", "crashed by signal: 11", "Received SIGTERM");
+  }
+
+  @Test
+  void soIsWhatTheServersWriteToTheJournal() throws Exception {
+    Files.writeString(
+        folder.resolve("entries"),
+        """
+        T ec2cluster[1]: this member votes
+        T ec2cluster[2]: {"level":"warn","ts":"T","msg":"apply request took too long","took":"1.2s","request":"key:\\"secret\\",\\"msg\\":\\"secret\\" "}
+        T ec2cluster[2]: the rest of a long line: secret
+        T ec2cluster[3]: 2026-01-31 12:00:00.123456 W | etcdserver: read-only range request "key:\\"secret\\"" took too long
+        T ec2cluster[1]: a hook has printed redis://app:secret@host
+                         and a second line
+        T redis-server[4]: *** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***
+        T redis-server[4]: >>> 'user app on >secret'
+        T pgbouncer[5]: C-0x55d0: app/secret@10.0.0.1:4711 pooler error: password authentication failed
+        T pgbouncer[5]: 2026-01-31 12:00:00.123 UTC [5] WARNING C-0x55d0: secret/app@10.0.0.1:4711 closing because: no such database: secret
+                        secret
+        T pgbouncer[5]: got SIGHUP, re-reading config
+        T postgresql@17-main[6]: this node may not start as the primary
+        T postgresql@17-main[6]: [7] app@app ERROR:  no customer lives at secret street
+        """);
+    machine.add("journalctl", "cat entries");
+
+    assertThat(String.join("\n", send()))
+        .doesNotContain("secret")
+        .contains("member votes", "@host", "a second line", "may not start", "[7] ERROR:  (hidden)")
+        .contains("\"msg\":\"apply request took too long\",\"took\":\"1.2s\"}", "W | etcdserver:")
+        .contains("FATAL CONFIG FILE ERROR", "password authentication failed", "got SIGHUP");
   }
 }
