@@ -83,11 +83,8 @@ start_etcd() {
 }
 
 prepare_machine() {
-  # Only user data that names the log group comes with the permissions for it.
-  if [ -n "${log_group:-}" ]; then
-    printf 'GROUP=%s\nAWS_DEFAULT_REGION=%s\n' "$GROUP" "$AWS_DEFAULT_REGION" >/etc/default/ec2cluster-logs
-    systemctl enable --now --no-block ec2cluster-logs.service
-  fi
+  printf 'GROUP=%s\nAWS_DEFAULT_REGION=%s\n' "$GROUP" "$AWS_DEFAULT_REGION" >/etc/default/ec2cluster-logs
+  systemctl enable --now --no-block ec2cluster-logs.service
   group_made=$(seconds_of autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$GROUP" \
     --query 'AutoScalingGroups[0].CreatedTime')
   # Amazon Linux has the agent already. A cluster needs its node more than a shell on it.
@@ -173,8 +170,7 @@ install_etcd() {
 
 # Writes the node's own file, and version 0 of the cluster's configuration, which counts until the store has one.
 configure_database() {
-  from='' members=''
-  [ -z "${member_label:-}" ] || members="member-name: '$member_label{{n}}.$cluster.$zone'"
+  from=''
   [ -z "$restore_from" ] || from="from: '$restore_from', "
   cat >"$etc/config.yaml" <<END
 cluster: $cluster
@@ -190,7 +186,7 @@ dns:
   zone-id: $zone_id
   primary-name: primary.$cluster.$zone
   replica-name: replica.$cluster.$zone
-  $members
+  member-name: '$member_label{{n}}.$cluster.$zone'
   primary-ttl: 5s
   target: local-ipv4
 $engine:
@@ -214,8 +210,9 @@ configure_postgres() {
   cat >>"$etc/config.yaml" <<'END'
   # The package makes a cluster of its own, which is moved aside while it is untouched.
   adopt-package-cluster: true
-  sslmode: require
 END
+  # Every stack has TLS: with its authority, by which the members verify each other, or with the package's certificate.
+  echo "  ${authority:+foreign-}sslmode: require" >>"$etc/config.yaml"
   if [ -n "${standby_of:-}" ]; then
     echo "  standby: {from: '$standby_of', region: ${standby_region:-$AWS_DEFAULT_REGION}, stream: [$standby_stream], delay: $standby_delay}" >>"$etc/config.yaml"
   fi
@@ -230,6 +227,7 @@ END
 
 configure_redis() {
   echo '  sentinel: {listen: "0.0.0.0:26379"}' >>"$etc/config.yaml"
+  [ -n "$authority" ] || echo '  tls: false' >>"$etc/config.yaml"
   echo '  settings: {maxmemory: 60%}' >>"$etc/initial.yaml"
   echo "  replicas-expected: $replicas_expected" >>"$etc/initial.yaml"
 }
@@ -262,8 +260,8 @@ END
     # Another VPC may have a zone of the same name.
     [ -z "$zone" ] || [ -z "$zone_id" ] || echo "dns: {zone-id: $zone_id}"
     [ -z "$authority" ] || echo "certificates: {authority: 'secretsmanager:$authority'}"
-    # An earlier template allows no store, and the stacks of several regions would each have their own.
-    [ -z "${cluster_config:-}" ] || [ -n "$regions" ] || printf "engine: etcd\ncluster-config: '%s'\n" "$cluster_config"
+    # The stacks of several regions would each have their own store.
+    [ -n "$regions" ] || printf "engine: etcd\ncluster-config: '%s'\n" "$cluster_config"
   } >"$etc/config.yaml"
 }
 

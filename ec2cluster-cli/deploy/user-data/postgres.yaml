@@ -1,7 +1,8 @@
 #cloud-config
 # A Postgres node on Debian 12 or 13: the primary or a replica of the cluster "maindb". Applications connect as the user app.
-# The role needs deploy/iam/postgres.json, deploy/iam/failover.json and ssm:GetParameter on two SecureStrings: PARAMETER, the members' password,
+# The role needs postgres.json, failover.json and certificates.json of deploy/iam, and ssm:GetParameter on two SecureStrings: PARAMETER, the members' password,
 # and APPLICATION, that of app. Make the table once, by 'ec2cluster coordination create', and let only the nodes reach port 8008.
+# Clients use TLS, and verify the servers by the output of 'ec2cluster certificates authority'.
 # The data's volume is the one attached as /dev/sdf, formatted if it is empty. Launch with DeleteOnTermination=false for it.
 # If a step fails, the later ones are left out, and 'cloud-init status' says "error".
 # Replace URL (of the package or of ec2cluster.jar), SUM (its SHA-256), ZONE (the id), REGION, PARAMETER and APPLICATION.
@@ -15,6 +16,7 @@ write_files:
     cloud: aws
     failover: automatic
     agent: {listen: "0.0.0.0:8008", open-to-network: true, retention: 7d}
+    certificates: {authority: "secretsmanager:ec2cluster/maindb/authority"}
     dns:
       zone-id: ZONE
       primary-name: primary.maindb.example.org
@@ -24,7 +26,7 @@ write_files:
     postgres:
       adopt-package-cluster: true
       password-file: /etc/ec2cluster/postgres.password
-      hba: ["host app +app 10.0.0.0/8 scram-sha-256", "host app +app 172.16.0.0/12 scram-sha-256"]
+      hba: ["hostssl app +app 10.0.0.0/8 scram-sha-256", "hostssl app +app 172.16.0.0/12 scram-sha-256"]
       users: {app: {password-file: /etc/ec2cluster/app.password}}
       databases: {app: {owner: app}}
 runcmd:

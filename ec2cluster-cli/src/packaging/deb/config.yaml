@@ -15,5 +15,7 @@
 #  replica-name: "replica.{{cluster}}.example.com"
 #  member-name: "node{{n}}.{{cluster}}.example.com"
 
+#certificates: {authority: "secretsmanager:ec2cluster/maindb/authority"}
+
 #postgres:
 #  password-file: /etc/ec2cluster/postgres.password

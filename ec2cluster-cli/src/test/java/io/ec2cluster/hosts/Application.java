@@ -26,6 +26,9 @@ import java.util.stream.IntStream;
 final class Application implements AutoCloseable {
   static final String PASSWORD_FILE = "/root/app.password";
 
+  /** On a host that has this file, the clients of Redis use TLS. */
+  static final String AUTHORITY = "/root/authority.pem";
+
   /** How long after it wakes a machine may accept writes, as the README says. */
   private static final Duration WATCHDOG = Duration.ofSeconds(1);
 

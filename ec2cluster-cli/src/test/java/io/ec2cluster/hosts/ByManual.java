@@ -61,6 +61,9 @@ abstract class ByManual {
     manual.follow(List.of(new Block("yaml", plain)));
     manual.follow(blocks.subList(2, blocks.size() - 1));
     connection = Iterables.getLast(blocks);
+    String authority = nodes.get(0).run("ec2cluster certificates authority");
+    nodes.forEach(node -> node.write(Application.AUTHORITY, authority));
+    home.write(Application.AUTHORITY, authority);
     application =
         new Application(cluster, home, nodes.get(0).run("cat /etc/ec2cluster/app.password"));
 

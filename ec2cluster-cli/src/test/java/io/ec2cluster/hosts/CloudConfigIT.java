@@ -31,6 +31,7 @@ class CloudConfigIT {
       Host node = vpc.launch("node");
       setUp(node, engine);
       node.writeSecret("/root/password", "of-the-application");
+      node.run("ec2cluster certificates authority >" + Application.AUTHORITY);
       String name = "primary.maindb." + Vpc.ZONE;
       vpc.awaitName(name);
       node.run(engine.request("/root/password", name, request(engine)));

@@ -18,7 +18,11 @@ enum Engine {
       "Redis",
       "/var/lib/redis",
       "redis-server",
-      "REDISCLI_AUTH=$(cat %s) redis-cli -e -h %s --user app %s",
+      "REDISCLI_AUTH=$(cat %s) redis-cli -e $([ ! -e "
+          + Application.AUTHORITY
+          + " ] || echo --tls --cacert "
+          + Application.AUTHORITY
+          + ") -h %s --user app %s",
       "DEL written",
       "SMEMBERS written");
 

@@ -24,7 +24,7 @@ class RedisHostsIT {
         primary-name: primary.maindb.%2$s
         replica-name: replica.maindb.%2$s
         target: local-ipv4
-      redis: {settings: {appendonly: "no"}}
+      redis: {tls: false, settings: {appendonly: "no"}}
       """
           .formatted(Vpc.ZONE_ID, Vpc.ZONE);
 

@@ -63,6 +63,8 @@ class RedisManualIT extends ByManual {
     // A running server keeps a setting that is no longer written.
     node.run(
         "REDISCLI_AUTH=$(cat /etc/ec2cluster/redis.password) redis-cli -e"
+            + " --tls --cacert "
+            + Application.AUTHORITY
             + " CONFIG SET min-replicas-to-write 0");
   }
 }

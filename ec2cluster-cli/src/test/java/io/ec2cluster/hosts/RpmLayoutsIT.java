@@ -27,7 +27,7 @@ class RpmLayoutsIT {
         primary-name: primary.maindb.%3$s
         replica-name: replica.maindb.%3$s
         target: local-ipv4
-      %1$s: {password-file: /etc/ec2cluster/password}
+      %1$s: {password-file: /etc/ec2cluster/password, %4$s}
       """;
   private static final String OWN_UNITS = "ec2cluster-init ec2cluster-agent";
 
@@ -99,7 +99,9 @@ class RpmLayoutsIT {
     host.write("/root/rpm-layout.sh", Shell.resource("rpm-layout.sh"));
     host.run("apt-get -qq update; apt-get -qq install /srv/ec2cluster.deb");
     host.run("bash -e /root/rpm-layout.sh " + node.rpm());
-    host.write(Manual.CONFIGURATION, CONFIGURATION.formatted(engine.id, Vpc.ZONE_ID, Vpc.ZONE));
+    String plainText = engine == Engine.POSTGRES ? "sslmode: prefer" : "tls: false";
+    host.write(
+        Manual.CONFIGURATION, CONFIGURATION.formatted(engine.id, Vpc.ZONE_ID, Vpc.ZONE, plainText));
     host.writeSecret("/etc/ec2cluster/password", "secret");
   }
 

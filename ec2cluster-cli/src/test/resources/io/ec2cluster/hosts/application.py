@@ -3,7 +3,7 @@
 Writes numbered rows to each target, and prints a line for each that is acknowledged:
 target, server, its history, the row's number, and when it was sent and acknowledged.
 """
-import itertools, re, socket, sys, threading, time
+import itertools, os, re, socket, sys, threading, time
 
 engine, user, password_file, first, pause, *targets = sys.argv[1:]
 pause = int(pause) / 1000
@@ -28,8 +28,9 @@ def redis(address):
     import redis, redis.backoff, redis.retry
     # redis-py 6 retries by default, and sleeps for seconds meanwhile (Redis.__init__ in its client.py).
     # That would lengthen a measured break, and could hide a second writer.
+    tls = {"ssl": True, "ssl_ca_certs": "/root/authority.pem"} if os.path.exists("/root/authority.pem") else {}
     connection = redis.Redis(address, username=user, password=password, socket_timeout=3, socket_connect_timeout=2,
-                             retry=redis.retry.Retry(redis.backoff.NoBackoff(), 0))
+                             retry=redis.retry.Retry(redis.backoff.NoBackoff(), 0), **tls)
 
     def write(number):
         _, info, client = connection.pipeline().sadd("written", number).info("replication").client_info().execute()

@@ -53,6 +53,9 @@ public enum HealthCheck {
   CERTIFICATE_EXPIRING(
       Severity.WARNING,
       "renew it, then run 'ec2cluster reload' there; Redis needs a restart for your own files"),
+  /** A server speaks plain text although nobody has chosen that, or does not verify the members. */
+  TLS_MISSING(
+      Severity.WARNING, "give all nodes the setting 'certificates', and follow the message"),
   /** A replica does not follow the primary. */
   REPLICA_DETACHED(Severity.PROBLEM, "run 'ec2cluster pool check' or 'ec2cluster rejoin' there"),
   /** A replica does not apply changes, or would not work as the primary. */

@@ -43,6 +43,15 @@ public interface EngineNode {
   }
 
   /**
+   * Why no new cluster may be founded with these settings, and what to do. {@code init} then ends
+   * with exit code 2. Empty by default, and for a server that has data: its clients must keep it,
+   * so name the same in {@link #nodeFindings}.
+   */
+  default Optional<String> whyUnsafeToFound() {
+    return Optional.empty();
+  }
+
+  /**
    * Prepares the data and the settings for a role: an empty data set for a founding primary, a copy
    * for a replica.
    */

@@ -44,9 +44,11 @@ import io.ec2cluster.postgres.internal.server.ReplicaSessions;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.ServerSettingsDryRun;
 import io.ec2cluster.postgres.internal.server.StandbySignal;
+import io.ec2cluster.postgres.internal.server.TlsPolicy;
 import io.ec2cluster.postgres.internal.standby.StandbyNode;
 import io.ec2cluster.postgres.internal.steps.BootGuardSteps;
 import io.ec2cluster.postgres.internal.steps.FollowPrimary;
+import io.ec2cluster.postgres.internal.steps.MemberVerification;
 import io.ec2cluster.postgres.internal.steps.PrimaryPreparation;
 import io.ec2cluster.postgres.internal.steps.Promotion;
 import io.ec2cluster.postgres.internal.steps.Rejoin;
@@ -259,9 +261,18 @@ final class PostgresNode implements EngineNode, Site {
       ServerSettingsDryRun.requireOfNewNode(server.get());
     }
     copies = role == Role.REPLICA && data().kind() == NodeData.Kind.EMPTY;
-    return role == Role.PRIMARY
-        ? Interruptible.ask(() -> preparePrimary(assignment))
-        : joining(new ReplicaPreparation(server.get(), assignment).steps());
+    return concat(
+        new MemberVerification(server.get()).ofNewNode(assignment),
+        role == Role.PRIMARY
+            ? Interruptible.ask(() -> preparePrimary(assignment))
+            : joining(new ReplicaPreparation(server.get(), assignment).steps()));
+  }
+
+  @Override
+  public Optional<String> whyUnsafeToFound() {
+    return new TlsPolicy(server.get())
+        .whyPlainText()
+        .filter(any -> data().kind() == NodeData.Kind.EMPTY);
   }
 
   private List<Step> joining(List<Step> steps) {

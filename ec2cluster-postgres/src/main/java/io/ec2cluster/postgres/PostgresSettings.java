@@ -65,7 +65,8 @@ public record PostgresSettings(
         Optional<String> replicationAuth,
     @Setting("networks of those lines; by default loopback and the private networks")
         List<String> replicationFrom,
-    @Setting("libpq's sslmode of connections to the primary; by default prefer")
+    @Setting(
+            "libpq's sslmode of connections to the other members; by default verify-ca once they all have certificates, else prefer")
         Optional<String> sslmode,
     @Setting(value = "how long a connection to a server is tried", defaultValue = "20s")
         Duration connectTimeout,
@@ -139,7 +140,7 @@ public record PostgresSettings(
                 + " wal_keep_segments 64) and max_slot_wal_keep_size 16GB (from 13 on)")
         Map<String, String> settings,
     @Setting(
-            "lines of pg_hba.conf for applications, such as host app app 10.0.0.0/8 scram-sha-256;"
+            "lines of pg_hba.conf for applications, such as hostssl app app 10.0.0.0/8 scram-sha-256;"
                 + " they stand behind those for replication and before hand-written ones")
         List<String> hba,
     @Setting("users by their names, which init creates on the primary if they are missing")
@@ -168,7 +169,12 @@ public record PostgresSettings(
             defaultValue = "false")
         boolean failoverSlots,
     @Setting("makes a new cluster a read-only copy of another, until it is promoted or detached")
-        Optional<Standby> standby) {
+        Optional<Standby> standby,
+    @Setting(
+            "libpq's sslmode of connections to a standby's source, and to the cluster that the pooler forwards to; by default verify-ca with foreign-sslrootcert, else postgres.sslmode if that is set, else prefer")
+        Optional<String> foreignSslmode,
+    @Setting("PEM file of the authorities by which those servers are verified")
+        Optional<Path> foreignSslrootcert) {
 
   private static final Set<String> AUTH_METHODS =
       ImmutableSet.of("scram-sha-256", "md5", "trust", "cert");
@@ -218,6 +224,13 @@ public record PostgresSettings(
             + " scram-sha-256 with postgres.password-file, and sslmode for the encryption; or write"
             + " pg_hba.conf yourself, with postgres.manage: false");
     sslmode.ifPresent(mode -> requireOneOf("sslmode", mode, SSL_MODES));
+    foreignSslmode.ifPresent(mode -> requireOneOf("foreign-sslmode", mode, SSL_MODES));
+    require(
+        "foreign-sslmode",
+        foreignSslrootcert.isEmpty()
+            || foreignSslmode.stream().allMatch(mode -> mode.startsWith("verify-")),
+        "found %s beside foreign-sslrootcert, expected verify-ca, verify-full or nothing"
+            .formatted(foreignSslmode.orElse("")));
     replicationFrom.forEach(network ->
         require(
             "replication-from",

@@ -345,6 +345,8 @@ public final class PostgresSettingsBuilder {
         poolerPort,
         poolerSize,
         false,
-        standby);
+        standby,
+        Optional.empty(),
+        Optional.empty());
   }
 }

@@ -62,6 +62,16 @@ class TemplateIT extends GroupTemplateContract {
   }
 
   @Test
+  void anAuthorityLeavesTheVerificationToTheProgram(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    PostgresSettings settings =
+        (PostgresSettings) sectionWith(Map.of("Certificates", "yes"), directory);
+
+    assertThat(settings.sslmode()).isEmpty();
+    assertThat(settings.foreignSslmode()).contains("require");
+  }
+
+  @Test
   void poolerComesOnRequest(@TempDir Path directory) throws IOException, InterruptedException {
     PostgresSettings settings = (PostgresSettings) sectionWith(Map.of("Pooler", "yes"), directory);
 

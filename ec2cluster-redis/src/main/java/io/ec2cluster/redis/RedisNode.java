@@ -186,6 +186,15 @@ final class RedisNode implements EngineNode {
   }
 
   @Override
+  public Optional<String> whyUnsafeToFound() {
+    return server
+        .get()
+        .serverSettings()
+        .whyPlainText()
+        .filter(any -> !new DataOnDisk(server.get()).holdsKeys());
+  }
+
+  @Override
   public List<Step> prepare(Role role, Supplier<Assignment> assignment) {
     new SettingsTrial(server.get()).beginUnlessEmergency();
     if (server.get().inUse().isFirstTrial()) {

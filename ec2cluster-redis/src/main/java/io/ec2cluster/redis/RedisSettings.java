@@ -64,9 +64,10 @@ public record RedisSettings(
     @Setting("file with the password of replication-user; by default that of admin-user")
         Optional<Path> replicationPasswordFile,
     @Setting(
-            value = "connections to the port, replication included, use TLS",
-            defaultValue = "false")
-        boolean tls,
+            key = "tls",
+            value =
+                "whether the port, replication included, uses TLS with your own certificates. Without certificates, a new cluster beyond loopback has to say true or false")
+        Optional<Boolean> tlsChoice,
     @Setting("PEM file of the authorities that servers' certificates are checked by")
         Optional<Path> tlsCaFile,
     @Setting("PEM file of this node's certificate; by default what config-file says")
@@ -187,6 +188,11 @@ public record RedisSettings(
     for (String name : users.keySet()) {
       requireApplication(name, List.of("default", adminUser, replicationUser.orElse(adminUser)));
     }
+  }
+
+  /** Whether {@code tls} is set to true. */
+  public boolean tls() {
+    return tlsChoice.orElse(false);
   }
 
   private static void requireApplication(String name, List<String> taken) {

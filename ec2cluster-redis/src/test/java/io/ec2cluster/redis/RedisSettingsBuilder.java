@@ -23,7 +23,7 @@ public final class RedisSettingsBuilder {
   private Optional<PasswordReference> password = Optional.empty();
   private Optional<String> replicationUser = Optional.empty();
   private Optional<Path> replicationPasswordFile = Optional.empty();
-  private boolean tls = false;
+  private Optional<Boolean> tls = Optional.empty();
   private Optional<Path> tlsCaFile = Optional.empty();
   private Optional<Path> tlsCertFile = Optional.empty();
   private Optional<Path> tlsKeyFile = Optional.empty();
@@ -123,7 +123,7 @@ public final class RedisSettingsBuilder {
 
   /** Sets {@code tls}. */
   public RedisSettingsBuilder tls(boolean value) {
-    tls = value;
+    tls = Optional.of(value);
     return this;
   }
 

@@ -51,5 +51,6 @@ class TemplateIT extends GroupTemplateContract {
     assertThat(settings.users()).containsKeys("app", "admin");
     assertThat(settings.settings()).containsKey("maxmemory");
     assertThat(settings.replicasExpected()).contains(2);
+    assertThat(settings.tlsChoice()).as("with Certificates=no").contains(false);
   }
 }

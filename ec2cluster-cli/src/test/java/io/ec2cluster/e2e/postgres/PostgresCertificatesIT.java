@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("ci")
 @Timeout(300)
 class PostgresCertificatesIT {
+  private static final String UNVERIFIED = "Postgres takes any server for a member";
+
   @Test
   void runningServerGetsACertificateAndRenewsItUnderAnOpenSession() throws Exception {
     try (PostgresNodes nodes = new PostgresNodes(BackEnd.local())) {
@@ -106,6 +108,109 @@ class PostgresCertificatesIT {
 
       nodes.run(second, "certificates", "renew").expect(0);
       nodes.run(second, "reload").expect(0);
+    }
+  }
+
+  @Test
+  void membersRefuseAServerWithAnotherCertificate() throws Exception {
+    try (PostgresNodes nodes = new PostgresNodes(BackEnd.local().with("", Authority.SETTING))) {
+      Node first = nodes.node(11);
+      Node second = nodes.node(12);
+      nodes.init(first).expect(0);
+      nodes.init(second).expect(0);
+      assertThat(nodes.status(second).output()).doesNotContain(UNVERIFIED);
+      assertThat(
+              nodes.sql(
+                  first,
+                  "SELECT DISTINCT type FROM pg_hba_file_rules WHERE 'replicator' = ANY (user_name)"))
+          .isEqualTo("hostssl");
+
+      showOtherCertificate(nodes, first);
+      nodes.sql(first, "SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
+
+      Eventually.holds(() ->
+          assertThat(second.folder().resolve("data.log"))
+              .content()
+              .contains("certificate verify failed"));
+      assertThat(nodes.sql(first, "SELECT count(*) FROM pg_stat_replication")).isEqualTo("0");
+      assertThat(nodes.run(second, "reload").exitCode()).as("a reload does not end it").isNotZero();
+      Node third = nodes.node(13);
+      BackedUpNodes.configure(third, "\npostgres:\n", "\npostgres:\n  connect-timeout: 2s\n");
+      assertThat(nodes.init(third).text("message"))
+          .contains("no certificate of the cluster's authority");
+      assertThat(third.data()).doesNotExist();
+    }
+  }
+
+  private static void showOtherCertificate(PostgresNodes nodes, Node node) {
+    String other = nodes.folder().resolve("other.pem").toString();
+    Authority.run(
+        List.of(
+            "sh",
+            "-ec",
+            "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=other -keyout \"$0\" >\"$0.crt\"; cat \"$0.crt\" >>\"$0\"; chown \"$1\" \"$0\"",
+            other,
+            nodes.user()));
+    for (String setting : List.of("ssl_cert_file", "ssl_key_file")) {
+      nodes.sql(node, "ALTER SYSTEM SET %s = '%s'".formatted(setting, other));
+    }
+    nodes.sql(node, "SELECT pg_reload_conf()");
+    nodes.awaitSql(node, "SHOW ssl_key_file", other);
+  }
+
+  @Test
+  void aRunningClusterVerifiesOnceAllItsNodesHaveCertificates() throws Exception {
+    try (PostgresNodes nodes =
+        new PostgresNodes(BackEnd.local().failingOver(LoopbackPorts.free()))) {
+      Node first = nodes.node(11);
+      Node second = nodes.node(12);
+      Node added = nodes.node(13);
+      nodes.init(first).expect(0);
+      nodes.init(second).expect(0);
+      nodes.run(first, "reload").expect(0);
+
+      Authority.turnOn(second);
+      assertThat(nodes.run(second, "reload").expect(0).toString())
+          .contains("i-11 could not be verified");
+      Authority.turnOn(added);
+      assertThat(nodes.init(added).expect(0).toString()).contains("i-11 has no certificate");
+      nodes.assertReplicates(first, List.of(second, added));
+      Authority.turnOn(first);
+      nodes.run(first, "reload").expect(0);
+      assertThat(nodes.status(second).output()).contains("on i-12 " + UNVERIFIED, "reload");
+
+      for (Node replica : List.of(second, added)) {
+        nodes.run(replica, "reload").expect(0);
+        nodes.awaitSql(
+            replica,
+            "SELECT conninfo ~ 'sslmode=verify-ca' FROM pg_stat_wal_receiver WHERE status = 'streaming'",
+            "t");
+        assertThat(nodes.status(replica).output()).doesNotContain(UNVERIFIED);
+      }
+    }
+  }
+
+  @Test
+  void onlyANewClusterHasToChoosePlainText() throws Exception {
+    // The second address is reserved for documentation, so the server only warns of it.
+    try (PostgresNodes nodes =
+        new PostgresNodes(
+            BackEnd.local().with("listen-addresses: [127.0.0.NUMBER, 192.0.2.1]", ""))) {
+      Node first = nodes.node(11);
+      assertThat(nodes.init(first).expect(2).text("message"))
+          .contains("plain text", "certificates");
+      assertThat(first.data()).doesNotExist();
+      assertThat(nodes.zoneFile()).doesNotExist();
+
+      BackedUpNodes.configure(first, "\npostgres:\n", "\npostgres:\n  sslmode: prefer\n");
+      nodes.init(first).expect(0);
+      assertThat(nodes.status(first).output()).doesNotContain("plain text");
+
+      BackedUpNodes.configure(first, "  sslmode: prefer\n", "");
+      nodes.stop(first);
+      nodes.init(first).expect(0);
+      nodes.init(nodes.node(12)).expect(0);
+      assertThat(nodes.status(first).expect(0).output()).contains("tls-missing", "plain text");
     }
   }
 

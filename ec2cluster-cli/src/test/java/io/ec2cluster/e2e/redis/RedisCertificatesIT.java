@@ -6,6 +6,7 @@ import io.ec2cluster.e2e.redis.RedisNodes.Node;
 import io.ec2cluster.e2e.support.Authority;
 import io.ec2cluster.e2e.support.Eventually;
 import io.ec2cluster.internal.os.fake.LoopbackPorts;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -50,6 +51,38 @@ class RedisCertificatesIT {
               .isEqualTo(shown.apply(sentinel)));
       nodes.run(second, "status").expect(0);
     }
+  }
+
+  @Test
+  void onlyANewClusterHasToChoosePlainText() throws Exception {
+    try (RedisNodes nodes = new RedisNodes()) {
+      Node first = beyondLoopback(nodes.node(11));
+      Path file = first.folder().resolve("config.yaml");
+      String undecided = Files.readString(file);
+      assertThat(nodes.run(first, "init").expect(2).text("message"))
+          .contains("plain text", "certificates", "redis.tls: false");
+      assertThat(nodes.isRunning(first)).isFalse();
+
+      Files.writeString(file, undecided + "  tls: false\n");
+      nodes.run(first, "init").expect(0);
+      assertThat(nodes.run(first, "status").output()).doesNotContain("plain text");
+
+      Files.writeString(file, undecided);
+      nodes.stop(first);
+      nodes.run(first, "init").expect(0);
+      nodes.run(beyondLoopback(nodes.node(12)), "init").expect(0);
+      assertThat(nodes.run(first, "status").expect(0).output())
+          .contains("tls-missing", "plain text");
+    }
+  }
+
+  /** Redis passes over an address with a dash that the machine lacks (redis.conf, "bind"). */
+  private static Node beyondLoopback(Node node) throws IOException {
+    Files.writeString(
+        node.folder().resolve("config.yaml"),
+        "  listen-addresses: [%s, -192.0.2.1]\n".formatted(node.address()),
+        StandardOpenOption.APPEND);
+    return node;
   }
 
   @Test

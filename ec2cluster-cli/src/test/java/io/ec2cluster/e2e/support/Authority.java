@@ -18,15 +18,14 @@ import java.util.Map;
 /** What the tests of a cluster's own certificate authority share. */
 public final class Authority {
   public static final String PRIMARY = "primary.maindb.example.com";
+  public static final String SETTING = "certificates: {authority: \"secretsmanager:authority\"}";
 
   private Authority() {}
 
   /** Adds the setting to a node's file. */
   public static void turnOn(LifecycleNodes.Member node) throws IOException {
     Files.writeString(
-        node.folder().resolve("config.yaml"),
-        "certificates: {authority: \"secretsmanager:authority\"}\n",
-        StandardOpenOption.APPEND);
+        node.folder().resolve("config.yaml"), SETTING + "\n", StandardOpenOption.APPEND);
   }
 
   public static Path secret(LifecycleNodes<?> nodes) {

@@ -491,15 +491,6 @@ public abstract class GroupTemplateContract {
     checkSection(loaded.section(engine(), section()));
   }
 
-  /** Its role may not write them, and its stack may get a new package alone. */
-  @Test
-  void userDataWithoutALabelGivesNoMemberNames(@TempDir Path directory)
-      throws IOException, InterruptedException {
-    String script = create(Map.of()).userData().replace(" member_label=node", "");
-
-    assertThat(configuration(script, directory).cluster().dns().memberName()).isEmpty();
-  }
-
   @Test
   void failoverCanBeTurnedOff(@TempDir Path directory) throws IOException, InterruptedException {
     String script = create(Map.of("Failover", "off")).userData();

@@ -114,6 +114,10 @@ final class InitPlan {
     }
     if (view.record().filter(RoleRecord::everPublished).isEmpty()) {
       new SynchronousCommitPolicy(context, node).requireToFound();
+      if (view.record().stream().allMatch(record -> record.restoreEpoch() == 0)
+          && !(verdict instanceof RoleVerdict.Follow)) {
+        node.whyUnsafeToFound().ifPresent(InitPlan::refuseSettings);
+      }
     }
     Plan.Builder plan = Plan.builder();
     if (context.settings().certificates().isPresent()) {
@@ -137,6 +141,10 @@ final class InitPlan {
     }
     steps.end(plan);
     return plan.build();
+  }
+
+  private static void refuseSettings(String why) {
+    throw new UsageException(why + ". Nothing was changed");
   }
 
   /** If the engine never starts without data, the rules of the role record refuse that later. */

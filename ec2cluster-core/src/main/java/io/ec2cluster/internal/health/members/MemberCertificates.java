@@ -37,6 +37,17 @@ public final class MemberCertificates {
     }
   }
 
+  /** One of these members that has stored that it has no certificate. */
+  public static Optional<String> findWithout(OperationContext context, Set<String> members) {
+    return members.stream()
+        .filter(any -> WorkRequests.areTaken(context.settings()))
+        .filter(id ->
+            MemberFacts.readRetrying(context, id)
+                .filter(facts -> facts.certificate().issuer().isEmpty())
+                .isPresent())
+        .findFirst();
+  }
+
   /** The problems of this node, and those that the other members have stored. */
   public static List<String> problems(
       OperationContext context, EngineNode node, String self, Map<String, MemberFacts> stored) {

@@ -8,6 +8,7 @@ import io.ec2cluster.postgres.internal.format.SqlQuoting;
 import io.ec2cluster.postgres.internal.hba.HbaLine;
 import io.ec2cluster.postgres.internal.hba.InvalidHbaLineException;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.TlsPolicy;
 import io.ec2cluster.spi.Step;
 import io.ec2cluster.spi.StepContext;
 import java.nio.file.Path;
@@ -43,7 +44,10 @@ public final class HbaBlock {
             .takeWhile(line -> !line.equals(HEADING))
             .anyMatch(line -> line.contains(user))
         ? kept.get()
-        : Stream.concat(server.auth().hbaLines().stream(), kept.get().stream()).toList();
+        : Stream.concat(
+                server.auth().hbaLines(new TlsPolicy(server).toMembers()).stream(),
+                kept.get().stream())
+            .toList();
   }
 
   /** The lines of the block by the configuration. */
@@ -70,7 +74,7 @@ public final class HbaBlock {
 
   /** A node whose password file has gone keeps the lines that it has. */
   private List<String> replication() {
-    List<String> lines = server.auth().hbaLines();
+    List<String> lines = server.auth().hbaLines(new TlsPolicy(server).toMembers());
     return lines.isEmpty()
         ? HbaFile.block(OwnedFiles.read(server.config().hbaFile())).stream()
             .takeWhile(line -> !line.equals(HEADING))

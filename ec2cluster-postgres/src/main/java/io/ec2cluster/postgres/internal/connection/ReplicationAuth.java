@@ -87,14 +87,14 @@ public final class ReplicationAuth {
     }
   }
 
-  /** The lines of pg_hba.conf; empty if nothing says how replicas may connect. */
-  public List<String> hbaLines() {
-    // Members that insist on TLS when they connect also insist on it when they are connected to.
-    boolean tls =
-        settings
-            .sslmode()
-            .filter(mode -> mode.equals("require") || mode.startsWith("verify-"))
-            .isPresent();
+  /**
+   * The lines of pg_hba.conf; empty if nothing says how replicas may connect.
+   *
+   * @param toMembers members that insist on TLS when they connect also insist on it when they are
+   *     connected to
+   */
+  public List<String> hbaLines(TlsOptions toMembers) {
+    boolean tls = toMembers.refusesPlainText();
     String user = settings.replicationUser();
     List<String> users =
         settings.password().isPresent() && settings.manage()

@@ -60,6 +60,10 @@ public final class ReplicationConnection implements AutoCloseable {
       this(host, port, user, password, sslmode, Optional.empty());
     }
 
+    public Address with(TlsOptions tls) {
+      return new Address(host, port, user, password, tls.sslmode(), tls.sslrootcert());
+    }
+
     @Override
     public String toString() {
       return host + ":" + port;

@@ -8,6 +8,7 @@ import io.ec2cluster.postgres.internal.data.Tablespaces;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.postgres.internal.server.TlsFileChecks;
+import io.ec2cluster.postgres.internal.server.TlsPolicy;
 import io.ec2cluster.role.Role;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,6 +31,11 @@ public final class LocalChecks {
     Path data = server.data().path();
     Instant started = Instant.ofEpochMilli(data.resolve("postmaster.pid").toFile().lastModified());
     List<HealthFinding> found = new ArrayList<>(new TlsFileChecks(server).health(started));
+    TlsPolicy tls = new TlsPolicy(server);
+    tls.whyPlainText()
+        .or(tls::whyUnverified)
+        .map(HealthCheck.TLS_MISSING::saying)
+        .ifPresent(found::add);
     ArchiveCommands archive = new ArchiveCommands(server);
     if (server.data().preparedRole() == Role.PRIMARY) {
       ArchiveBacklogCheck.check(data, started, server.context().time().now())

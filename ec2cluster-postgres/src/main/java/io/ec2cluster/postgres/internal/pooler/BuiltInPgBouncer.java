@@ -6,6 +6,7 @@ import io.ec2cluster.internal.os.threads.TimeLimit;
 import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
 import io.ec2cluster.postgres.internal.format.ErrorText;
+import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.CommandResult;
 import io.ec2cluster.spi.Member;
@@ -68,12 +69,14 @@ final class BuiltInPgBouncer extends PgBouncer {
         server,
         new PoolerFiles(server),
         host,
-        () ->
-            server
-                .login()
-                .inUse()
-                .map(member -> new Console(host, member.user(), Optional.of(member.password())))
-                .orElseGet(() -> new Console(host, server.login().user(), Optional.empty())));
+        () -> {
+          Optional<PassFile.Login> member = server.login().inUse();
+          return new Console(
+              host,
+              member.map(PassFile.Login::user).orElseGet(server.login()::user),
+              member.map(PassFile.Login::password),
+              server.tls());
+        });
   }
 
   private static String ownAddress(Server server) {
@@ -91,8 +94,8 @@ final class BuiltInPgBouncer extends PgBouncer {
   }
 
   @Override
-  boolean write(Path file, Member primary) {
-    return files.pointAt(primary);
+  boolean write(Path file, Member primary, boolean foreign) {
+    return files.pointAt(primary, foreign ? new PoolerConfig(server).foreignTls() : "");
   }
 
   @Override

@@ -90,7 +90,7 @@ public final class ConfiguredPgBouncer extends PgBouncer {
   }
 
   @Override
-  boolean write(Path file, Member primary) {
+  boolean write(Path file, Member primary, boolean foreign) {
     byte[] before = OwnedFiles.readBytes(file);
     byte[] after =
         IncludeFile.pointedAt(before, settings.databases(), primary.host(), primary.port());

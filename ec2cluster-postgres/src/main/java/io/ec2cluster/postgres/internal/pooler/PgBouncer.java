@@ -100,8 +100,12 @@ public abstract sealed class PgBouncer implements Pooler
   /** Whether the connections to this database are those of the cluster's clients. */
   abstract boolean isOurs(String database);
 
-  /** Leads the entries of the file to the primary, and returns whether it has changed. */
-  abstract boolean write(Path file, Member primary);
+  /**
+   * Leads the entries of the file to the primary, and returns whether it has changed.
+   *
+   * @param foreign whether that is the primary of another cluster
+   */
+  abstract boolean write(Path file, Member primary, boolean foreign);
 
   @Override
   public void awaitLongTransactions(StepContext step) throws InterruptedException {
@@ -195,13 +199,15 @@ public abstract sealed class PgBouncer implements Pooler
 
   @Override
   public boolean repoint(Member primary) throws InterruptedException {
-    return pointAt(primary, primary.instanceId().equals(server.instanceId()), this::backends);
+    return pointAt(
+        primary, false, primary.instanceId().equals(server.instanceId()), this::backends);
   }
 
   /** This cluster has no login to the other one, so only the addresses can tell. */
   @Override
   public boolean forward(Member primary, boolean onOwnPrimary) throws InterruptedException {
-    return pointAt(primary, onOwnPrimary, (to, timeout) -> connection -> !connection.goesTo(to));
+    return pointAt(
+        primary, true, onOwnPrimary, (to, timeout) -> connection -> !connection.goesTo(to));
   }
 
   /** Tells the connections to a former primary from those to the present one. */
@@ -209,7 +215,7 @@ public abstract sealed class PgBouncer implements Pooler
     Predicate<PooledConnection> against(Member primary, Duration timeout);
   }
 
-  private boolean pointAt(Member primary, boolean onPrimary, StaleTest test)
+  private boolean pointAt(Member primary, boolean foreign, boolean onPrimary, StaleTest test)
       throws InterruptedException {
     if (!HOST.matcher(primary.host()).matches()) {
       throw new RefusedException(
@@ -221,7 +227,7 @@ public abstract sealed class PgBouncer implements Pooler
       return false;
     }
     // First, because one that does not run reads the file when it starts.
-    boolean changed = here && write(settings.includeFile().get(), primary);
+    boolean changed = here && write(settings.includeFile().get(), primary, foreign);
     if (!changed && hasAllAt(shown(inSession(SHOW)), primary)) {
       return toResume.exists() || killStale(primary, test);
     }
@@ -376,6 +382,11 @@ public abstract sealed class PgBouncer implements Pooler
     environment.put("PGCONNECT_TIMEOUT", "3");
     environment.put("PGDATABASE", database);
     console.password().ifPresent(password -> environment.put("PGPASSWORD", password.reveal()));
+    console.tls().sslmode().ifPresent(mode -> environment.put("PGSSLMODE", mode));
+    console
+        .tls()
+        .sslrootcert()
+        .ifPresent(file -> environment.put("PGSSLROOTCERT", file.toString()));
     List<String> arguments =
         List.of(
             "-XqAtw",

@@ -3,8 +3,9 @@ package io.ec2cluster.postgres.internal.pooler;
 import com.google.common.base.Splitter;
 import com.google.common.base.Suppliers;
 import io.ec2cluster.internal.os.threads.Interruptible;
-import io.ec2cluster.postgres.internal.server.ClusterCertificate;
+import io.ec2cluster.postgres.internal.connection.TlsOptions;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.postgres.internal.server.TlsPolicy;
 import io.ec2cluster.spi.Command;
 import io.ec2cluster.spi.Reply;
 import java.nio.file.Path;
@@ -86,10 +87,11 @@ final class PoolerConfig {
         + line("unix_socket_dir", files.folder())
         + line("pidfile", files.path(PoolerFiles.PID))
         + (files.hasUnit() ? "" : line("logfile", files.path(PoolerFiles.LOG)))
-        + "%%include %s\n%%include %s\n[databases]\n%%include %s\n"
+        + "%%include %s\n%%include %s\n%%include %s\n[databases]\n%%include %s\n"
             .formatted(
                 files.path(PoolerFiles.SIZE),
                 files.path(PoolerFiles.TLS),
+                files.path(PoolerFiles.FOREIGN_TLS),
                 files.path(PoolerFiles.DATABASES));
   }
 
@@ -115,14 +117,22 @@ final class PoolerConfig {
               : line(row.get(0).replace("ssl_", "client_tls_"), row.get(1)));
       text.append(row.get(2).isEmpty() ? "" : "; " + row.get(2) + "\n");
     }
-    String mode = server.settings().sslmode().orElse(rows.isEmpty() ? "disable" : "prefer");
-    if (mode.startsWith("verify-")) {
-      Path authorities =
-          new ClusterCertificate(server).rootCertificate().orElseGet(libpqAuthorities);
+    return text + serverTls(server.tls(), rows.isEmpty() ? "disable" : "prefer");
+  }
+
+  /** What overrides {@link #tls()} while the pooler leads to another cluster. */
+  String foreignTls() {
+    return serverTls(new TlsPolicy(server).toOtherCluster(), "prefer");
+  }
+
+  private String serverTls(TlsOptions options, String defaultMode) {
+    StringBuilder text = new StringBuilder();
+    if (options.verifies()) {
+      Path authorities = options.sslrootcert().orElseGet(libpqAuthorities);
       text.append(line("server_tls_ca_file", authorities));
       text.append(line("; changed", authorities.toFile().lastModified()));
     }
-    return text + line(SSLMODE, mode);
+    return text + line(SSLMODE, options.sslmode().orElse(defaultMode));
   }
 
   /** Compares two results of {@link #tls()}; true if there was none before. */

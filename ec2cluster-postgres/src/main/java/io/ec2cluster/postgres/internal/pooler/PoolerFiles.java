@@ -28,6 +28,9 @@ final class PoolerFiles {
   static final String PID = "pgbouncer.pid";
   static final String LOG = "pgbouncer.log";
 
+  /** Empty unless the entries lead to another cluster. */
+  static final String FOREIGN_TLS = "foreign-tls.ini";
+
   /** The primary's rules, as it has last loaded them. */
   static final String RULES = "rules";
 
@@ -119,12 +122,22 @@ final class PoolerFiles {
     }
   }
 
-  /** Changes the address of the entries, and returns whether they had another. */
-  boolean pointAt(Member primary) {
+  /** PgBouncer does not start without a file that it includes. */
+  void provideForeignTls() {
     synchronized (ENTRIES) {
-      if (leadsTo(primary)) {
+      if (!exists(FOREIGN_TLS)) {
+        write(FOREIGN_TLS, "");
+      }
+    }
+  }
+
+  /** Changes the address of the entries and the TLS for it, and returns whether either differed. */
+  boolean pointAt(Member primary, String foreignTls) {
+    synchronized (ENTRIES) {
+      if (leadsTo(primary) && read(FOREIGN_TLS).equals(foreignTls)) {
         return false;
       }
+      write(FOREIGN_TLS, foreignTls);
       write(DATABASES, entries(databases(), address(primary)));
       return true;
     }

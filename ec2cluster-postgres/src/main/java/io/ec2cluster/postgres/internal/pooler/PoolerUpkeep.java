@@ -203,6 +203,7 @@ final class PoolerUpkeep implements AutoCloseable {
     if (process.find().isPresent() && !files.read(PoolerFiles.MAIN).startsWith(config.atStart())) {
       var _ = process.stop(STOPPING);
     }
+    files.provideForeignTls();
     files.update(PoolerFiles.MAIN, text);
     configured = true;
   }

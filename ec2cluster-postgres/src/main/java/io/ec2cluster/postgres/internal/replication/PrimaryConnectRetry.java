@@ -147,6 +147,8 @@ public final class PrimaryConnectRetry {
                   + " postgres.replication-from and postgres.manage";
           case TOO_MANY_CONNECTIONS ->
               "the primary runs and has no connection left for replicas: raise its max_wal_senders";
+          case String any when address.sslrootcert().isPresent() && SqlFailure.isOfTls(failure) ->
+              "it shows no certificate of the cluster's authority: see that the role record names the right server, and give the primary the setting 'certificates' first";
           default ->
               "check that the primary runs and that its port is open to this node (security group,"
                   + " listen-addresses)";

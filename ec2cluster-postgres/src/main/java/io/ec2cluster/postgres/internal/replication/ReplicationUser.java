@@ -43,7 +43,7 @@ public final class ReplicationUser {
   }
 
   private void ensure(StepContext step) throws InterruptedException {
-    if (server.auth().hbaLines().isEmpty()) {
+    if (server.auth().hbaLines(server.tls()).isEmpty()) {
       step.notDone(
           "replicas cannot connect as '"
               + server.settings().replicationUser()

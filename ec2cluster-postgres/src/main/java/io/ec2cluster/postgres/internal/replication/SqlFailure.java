@@ -24,7 +24,12 @@ final class SqlFailure {
 
   /** Whether the failure came from a live server. */
   static boolean isRefusal(SQLException failure) {
-    return !SILENT.contains(Strings.nullToEmpty(failure.getSQLState()))
+    return !SILENT.contains(Strings.nullToEmpty(failure.getSQLState())) || isOfTls(failure);
+  }
+
+  /** Whether the handshake has failed, or the server has declined TLS (08004). */
+  static boolean isOfTls(SQLException failure) {
+    return "08004".equals(failure.getSQLState())
         || Throwables.getCausalChain(failure).stream().anyMatch(SSLException.class::isInstance);
   }
 

@@ -11,7 +11,6 @@ import io.ec2cluster.postgres.internal.format.RecoverySettings;
 import io.ec2cluster.postgres.internal.format.RecoveryTemplate;
 import io.ec2cluster.postgres.internal.format.SlotName;
 import io.ec2cluster.postgres.internal.server.ArchiveCommands;
-import io.ec2cluster.postgres.internal.server.ClusterCertificate;
 import io.ec2cluster.postgres.internal.server.FailoverSlots;
 import io.ec2cluster.postgres.internal.server.Server;
 import io.ec2cluster.spi.Assignment;
@@ -178,10 +177,7 @@ public final class StandbyConfig {
     if (server.auth().hasPassword()) {
       parameters.put("passfile", server.layout().passFile().toString());
     }
-    server.settings().sslmode().ifPresent(mode -> parameters.put("sslmode", mode));
-    new ClusterCertificate(server)
-        .rootCertificate()
-        .ifPresent(file -> parameters.put("sslrootcert", file.toString()));
+    parameters.putAll(server.tls().parameters());
   }
 
   /**

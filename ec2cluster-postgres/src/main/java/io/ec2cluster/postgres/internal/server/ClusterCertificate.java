@@ -48,19 +48,6 @@ public final class ClusterCertificate implements TlsServer {
         : Map.of();
   }
 
-  /**
-   * The file by which this node verifies other members, if {@code postgres.sslmode} asks for that.
-   * Given one, libpq also verifies with {@code require} (documentation, "SSL Support"), and would
-   * refuse the members that have no such certificate yet.
-   */
-  public Optional<Path> rootCertificate() {
-    return server
-        .settings()
-        .sslmode()
-        .filter(mode -> mode.startsWith("verify-") && find().isPresent())
-        .map(any -> folder().authorities());
-  }
-
   /** Call this before the server starts, or connects to another. */
   public void provide(StepContext step) throws InterruptedException {
     if (find().isPresent()) {

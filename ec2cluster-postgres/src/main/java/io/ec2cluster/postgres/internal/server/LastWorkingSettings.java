@@ -104,6 +104,11 @@ public final class LastWorkingSettings {
     return working().isEmpty();
   }
 
+  /** Whether no server that ec2cluster has set up has ever worked here, whatever its data. */
+  public boolean isNewNode() {
+    return server.settings().manage() && note.get().find().isEmpty();
+  }
+
   /** The settings of both roles that the configuration asks for. */
   public Map<String, String> configured() {
     Map<String, String> values = server.serverSettings().of(server.config().userValues());

@@ -14,6 +14,7 @@ import io.ec2cluster.postgres.PostgresSettings;
 import io.ec2cluster.postgres.internal.connection.ReplicationAuth;
 import io.ec2cluster.postgres.internal.connection.ReplicationConnection;
 import io.ec2cluster.postgres.internal.connection.ServerConnection;
+import io.ec2cluster.postgres.internal.connection.TlsOptions;
 import io.ec2cluster.postgres.internal.format.MemorySettings;
 import io.ec2cluster.postgres.internal.format.PassFile;
 import io.ec2cluster.postgres.internal.format.PostgresLayout;
@@ -55,6 +56,7 @@ public final class Server {
   private final LastWorkingSettings inUse;
   private final Passwords passwords;
   private final MemberLogin login;
+  private final boolean foreign;
   private final Supplier<List<String>> otherPoolHosts = Suppliers.memoize(this::findOtherPoolHosts);
 
   public Server(
@@ -68,6 +70,17 @@ public final class Server {
       Machine machine,
       PostgresLayout layout,
       Optional<RoleEngine> engine) {
+    this(context, settings, machine, layout, engine, false);
+  }
+
+  private Server(
+      OperationContext context,
+      PostgresSettings settings,
+      Machine machine,
+      PostgresLayout layout,
+      Optional<RoleEngine> engine,
+      boolean foreign) {
+    this.foreign = foreign;
     this.engine = engine;
     this.context = context;
     this.settings = settings;
@@ -86,7 +99,18 @@ public final class Server {
 
   /** A server of this node with another layout. */
   public Server with(PostgresLayout other) {
-    return new Server(context, settings, machine, other, engine);
+    return new Server(context, settings, machine, other, engine, foreign);
+  }
+
+  /** The same server, whose connections lead to another cluster, with another authority. */
+  public Server towardsOtherCluster() {
+    return new Server(context, settings, machine, layout, engine, true);
+  }
+
+  /** How its connections to other servers use TLS. */
+  public TlsOptions tls() {
+    TlsPolicy policy = new TlsPolicy(this);
+    return foreign ? policy.toOtherCluster() : policy.toMembers();
   }
 
   /** This node's server after a change of its version. */
@@ -215,13 +239,14 @@ public final class Server {
 
   /** The same with another login; without one, the replication user gives no password. */
   public ReplicationConnection.Address address(String host, int port, Optional<PassFile.Login> as) {
+    TlsOptions tls = tls();
     return new ReplicationConnection.Address(
         host,
         port,
         as.map(PassFile.Login::user).orElse(settings.replicationUser()),
         as.map(PassFile.Login::password),
-        settings.sslmode(),
-        new ClusterCertificate(this).rootCertificate());
+        tls.sslmode(),
+        tls.sslrootcert());
   }
 
   public ReplicationConnection.Address address(Member member) {
@@ -230,7 +255,7 @@ public final class Server {
 
   /** Where this node reaches its own server over the network. */
   public ReplicationConnection.Address ownAddress() {
-    return address(serverSettings().ownHost(), layout.port());
+    return address(serverSettings().ownHost(), layout.port()).with(new TlsPolicy(this).toItself());
   }
 
   /** Connects once to the database {@code postgres} of a member, for short questions. */

@@ -316,7 +316,9 @@ final class StandbyStart {
     }
     new WalReserve(server).release(step).ifPresent(step::note);
     return new Rewind(
-            server, primary(), count -> step.note("commits that only this cluster had: " + count))
+            server.towardsOtherCluster(),
+            primary(),
+            count -> step.note("commits that only this cluster had: " + count))
         .withArchive(name ->
             repository.endFrom(new Lsn(repository.number(name) * repository.segmentSize()))
                 >= repository.end())

@@ -39,6 +39,7 @@ import io.ec2cluster.postgres.internal.server.SettingsForDriftCheck;
 import io.ec2cluster.postgres.internal.server.StandbyLimits;
 import io.ec2cluster.postgres.internal.server.StandbySignal;
 import io.ec2cluster.postgres.internal.server.TlsFileChecks;
+import io.ec2cluster.postgres.internal.server.TlsPolicy;
 import io.ec2cluster.role.Role;
 import io.ec2cluster.spi.Assignment;
 import io.ec2cluster.spi.Check;
@@ -167,9 +168,9 @@ public final class Reload implements Maintenance {
 
   /** A replica must not give up a connection that works for one that the primary refuses. */
   private void tryLogin(PrimaryLocation primary) {
-    if (new ClusterCertificate(server).rootCertificate().filter(Files::notExists).isPresent()) {
+    if (server.tls().sslrootcert().filter(Files::notExists).isPresent()) {
       throw new UsageException(
-          "postgres.sslmode asks this node to verify the primary, but it does not have the cluster's authority yet: run 'ec2cluster certificates renew' here first. Nothing was changed");
+          "this node is to verify the primary, but it does not have the cluster's authority yet: run 'ec2cluster certificates renew' here first. Nothing was changed");
     }
     try {
       server
@@ -203,6 +204,7 @@ public final class Reload implements Maintenance {
         .forEach(file -> before.put(file, OwnedFiles.read(file)));
     Optional<String> hba =
         Optional.of(server.config().hbaFile()).filter(Files::exists).map(OwnedFiles::read);
+    boolean beginsToVerify = new MemberVerification(server).atReload(assignment, step);
     try {
       run(new SettingsSteps(server, roleOf(assignment), () -> assignment).steps(), step);
       requireSessionLibraries(roleOf(assignment));
@@ -212,6 +214,9 @@ public final class Reload implements Maintenance {
         run(new VerifySteps(server, () -> assignment).steps(Role.PRIMARY), step);
       }
     } catch (Ec2ClusterException refused) {
+      if (beginsToVerify) {
+        new TlsPolicy(server).end();
+      }
       before.forEach(server.files()::rewrite);
       hba.ifPresent(server.config()::rewriteHba);
       server.control().reload();

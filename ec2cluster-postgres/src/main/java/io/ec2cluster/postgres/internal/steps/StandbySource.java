@@ -119,7 +119,11 @@ public record StandbySource(Server server, PostgresSettings.Standby settings) {
   public Map<Member, Standing> ask() throws InterruptedException {
     return Parallel.flatMap(
             members(),
-            member -> List.of(Map.entry(member, new ReplicationStatusReader(server).of(member))))
+            member ->
+                List.of(
+                    Map.entry(
+                        member,
+                        new ReplicationStatusReader(server.towardsOtherCluster()).of(member))))
         .collect(
             ImmutableMap.toImmutableMap(
                 Map.Entry::getKey, Map.Entry::getValue, (one, same) -> one));
@@ -173,7 +177,7 @@ public record StandbySource(Server server, PostgresSettings.Standby settings) {
             .map(one -> Integer.toString(one.port()))
             .collect(Collectors.joining(",")));
     parameters.put("user", server.login().user());
-    StandbyConfig.addSecurity(server, parameters);
+    StandbyConfig.addSecurity(server.towardsOtherCluster(), parameters);
     // The source takes a receiver of any other name for one of its members.
     parameters.put("application_name", "ec2cluster");
     parameters.put("connect_timeout", "5");

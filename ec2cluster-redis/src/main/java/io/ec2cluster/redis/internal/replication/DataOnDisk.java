@@ -41,4 +41,11 @@ public final class DataOnDisk {
         ? new NodeData(NodeData.Kind.PRESENT, Optional.empty(), madeFor, description)
         : new NodeData(NodeData.Kind.EMPTY, Optional.empty(), madeFor, description);
   }
+
+  /** True if that cannot be ruled out. */
+  public boolean holdsKeys() {
+    return server.isRunning()
+        ? server.ask().map(info -> info.keys() > 0).orElse(true)
+        : !server.persistence().isEmpty();
+  }
 }

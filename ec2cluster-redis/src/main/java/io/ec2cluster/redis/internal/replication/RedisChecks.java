@@ -82,6 +82,11 @@ public final class RedisChecks {
     if (server.usesTls() && new ClusterCertificate(server).find().isEmpty()) {
       found.addAll(new TlsInspection(server.tls(), server.context().time().now()).health());
     }
+    server
+        .serverSettings()
+        .whyPlainText()
+        .map(HealthCheck.TLS_MISSING::saying)
+        .ifPresent(found::add);
     if (FullSyncFailure.hasOverflowed(server.logText(0)) && isCopying()) {
       found.add(
           HealthCheck.REPLICA_COPY_FAILING.found(

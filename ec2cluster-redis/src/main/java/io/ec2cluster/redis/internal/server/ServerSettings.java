@@ -164,6 +164,17 @@ public final class ServerSettings {
     return List.copyOf(addresses);
   }
 
+  /** Why passwords and keys would cross a network in plain text that nobody has chosen. */
+  public Optional<String> whyPlainText() {
+    boolean local =
+        listenAddresses().stream()
+            .allMatch(address -> address.equals("localhost") || IpAddresses.isLoopback(address));
+    return local || server.usesTls() || settings.tlsChoice().isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            "Redis has no TLS, so its passwords and keys cross the network in plain text: set 'certificates' on every node (docs/operate/security.md), or accept that with 'redis.tls: false'");
+  }
+
   /** The host by which this node reaches its own server. */
   public String ownHost() {
     return listenAddresses().stream()

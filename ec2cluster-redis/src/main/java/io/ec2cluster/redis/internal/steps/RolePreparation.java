@@ -84,7 +84,7 @@ public final class RolePreparation {
       throw divergenceCheck.aheadOfPrimary(primary);
     }
     if (madeFor.equals(Optional.of(Role.REPLICA))
-        || !holdsKeys()
+        || !data.holdsKeys()
         || divergenceCheck.isIn(primary)) {
       return;
     }
@@ -121,11 +121,5 @@ public final class RolePreparation {
             .formatted(primary.address(), primary.port()),
         PRIMARY_BOOT_TIMEOUT,
         () -> StartSteps.isAlive(server, primary));
-  }
-
-  private boolean holdsKeys() {
-    return server.isRunning()
-        ? server.ask().map(info -> info.keys() > 0).orElse(true)
-        : !server.persistence().isEmpty();
   }
 }
