@@ -142,6 +142,23 @@ class PostgresCertificatesIT {
     }
   }
 
+  @Test
+  void aNewNodeThatRestoresTheClusterVerifiesToo() throws IOException {
+    try (BackedUpNodes backed = new BackedUpNodes("")) {
+      Node lost = backed.nodes.node(11);
+      Node restored = backed.nodes.node(12);
+      Authority.turnOn(lost);
+      Authority.turnOn(restored);
+      backed.found(lost);
+      backed.nodes.kill(lost);
+
+      backed.restore(restored, "latest", BackedUpNodes.ACCEPT).expect(0);
+
+      assertThat(restored.folder().resolve("data.ec2cluster-tls/verify-members")).exists();
+      assertThat(backed.nodes.status(restored).output()).doesNotContain(UNVERIFIED);
+    }
+  }
+
   private static void showOtherCertificate(PostgresNodes nodes, Node node) {
     String other = nodes.folder().resolve("other.pem").toString();
     Authority.run(
