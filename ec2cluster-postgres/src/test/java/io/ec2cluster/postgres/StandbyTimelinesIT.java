@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ec2cluster.postgres.internal.backup.PgBackRest;
 import io.ec2cluster.postgres.internal.server.Server;
+import io.ec2cluster.role.BackupOptions;
 import io.ec2cluster.role.RestoreOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +85,28 @@ class StandbyTimelinesIT {
     west.awaitRows("1,2");
     assertThat(west.node().data().resolveSibling("").toFile().list())
         .anyMatch(name -> name.contains("ec2cluster-old"));
+  }
+
+  @Test
+  void freshCopyAdmitsNobodyUntilItHasReplayedALockout() {
+    east.sql("CREATE ROLE intern LOGIN");
+    east.run("backup now", new BackupOptions(false), 0);
+    String lockedOut = east.sql("ALTER ROLE intern NOLOGIN; SELECT pg_current_wal_lsn()");
+    east.archiveRow(2);
+    east.archiveRow(3);
+
+    west.run("standby start", new StandbyStartOptions(false, true), 0);
+
+    String opened =
+        Pattern.compile("consistent recovery state reached at (\\S+)")
+            .matcher(StandbySite.read(west.servers().server(west.node()).layout().logFile()))
+            .results()
+            .toList()
+            .getLast()
+            .group(1);
+    assertThat(west.sql("SELECT '%s'::pg_lsn > '%s'".formatted(opened, lockedOut))).isEqualTo("t");
+    east.archiveRow(4);
+    west.awaitRows("1,2,3,4");
   }
 
   @Test

@@ -154,12 +154,53 @@ final class Recovery {
     }
   }
 
+  /**
+   * Replays the log up to its last segment, and leaves the server stopped and in recovery. At its
+   * next start it admits nobody until it is that far again (documentation, "Hot Standby"). If
+   * damage or a new tablespace is in the way, the data is that of the backup.
+   */
+  void replayWithoutPromotion(RestorePath route) throws InterruptedException {
+    long last = route.end() - 1;
+    if (last <= survey.log().segmentOf(route.set().stop())) {
+      return;
+    }
+    Lsn target = new Lsn(last * survey.stanza().segmentSize());
+    RecoveryLog log =
+        attempt(
+            route,
+            Map.of("recovery_target_lsn", target.toString(), "recovery_target_action", "shutdown"));
+    if (log.reachedTarget()) {
+      return;
+    }
+    // Up to version 12 a server that does not reach its target is promoted.
+    if (!scratch.isRunning()
+        && !log.endedBeforeTarget()
+        && !log.metNewTablespace()
+        && log.damagedSegment(survey.log(), route.end()).isEmpty()) {
+      throw new EnvironmentException(
+          "replaying the archived WAL has failed; run this again: " + log.lastWords());
+    }
+    step.note("the archived WAL cannot be replayed in advance: " + log.lastWords());
+    unpack(route.set());
+  }
+
   /** The name of the segment, if its damage has made {@link #replay} fail. */
   Optional<String> damagedSegment() {
     return damagedSegment;
   }
 
   private RecoveryLog recover(RestorePath route, Map<String, String> target)
+      throws InterruptedException {
+    RecoveryLog log = attempt(route, target);
+    if (log.metNewTablespace()) {
+      throw new RefusedException(
+          "a tablespace was created after backup %s had begun, and the restored server would write into its folder. Take a new backup, choose an earlier time, or use --into on a machine without data"
+              .formatted(route.set().id()));
+    }
+    return log;
+  }
+
+  private RecoveryLog attempt(RestorePath route, Map<String, String> target)
       throws InterruptedException {
     Map<String, String> settings = new HashMap<>(target);
     int timeline = route.history().timeline();
@@ -182,11 +223,6 @@ final class Recovery {
     taken.forEach(history -> node.files().write(history, ""));
     RecoveryLog log =
         scratch.recover(settings, route.end() - survey.log().segmentOf(route.set().start()), step);
-    if (log.metNewTablespace()) {
-      throw new RefusedException(
-          "a tablespace was created after backup %s had begun, and the restored server would write into its folder. Take a new backup, choose an earlier time, or use --into on a machine without data"
-              .formatted(route.set().id()));
-    }
     taken.forEach(OwnedFiles::deleteTree);
     return log;
   }

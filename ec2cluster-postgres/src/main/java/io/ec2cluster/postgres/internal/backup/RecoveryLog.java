@@ -29,6 +29,10 @@ record RecoveryLog(String text) {
 
   private static final int LINES_SHOWN = 5;
 
+  boolean reachedTarget() {
+    return text.contains("recovery stopping");
+  }
+
   boolean endedBeforeTarget() {
     return text.contains("recovery ended before configured recovery target");
   }
@@ -53,7 +57,7 @@ record RecoveryLog(String text) {
    * @param end the first segment that need not be readable
    */
   Optional<Long> damagedSegment(ArchivedLog log, long end) {
-    if (text.contains("recovery stopping")) {
+    if (reachedTarget()) {
       return Optional.empty();
     }
     if (DAMAGE.matcher(text).find()) {

@@ -286,7 +286,7 @@ final class ScratchServer implements AutoCloseable {
                 ? ""
                 : FETCH_AHEAD.formatted(call, stanza.name(), ArchiveCommands.quoted(folder)))
             + FETCH.formatted(call, stanza.name()));
-    recovery.put("recovery_target_action", "promote");
+    recovery.putIfAbsent("recovery_target_action", "promote");
     if (server.layout().hasStandbySignal()) {
       configure(recovery);
       node.files().write(data().resolve("recovery.signal"), "");
@@ -393,9 +393,14 @@ final class ScratchServer implements AutoCloseable {
       configure(Map.of());
       node.programs().require(yielding(start()), "starting the restored server");
     } else {
-      OwnedFiles.rename(keptSettings(), data().resolve(AUTO_CONF));
-      node.programs().sync(data(), PostgresBackups.TRANSFER_TIMEOUT);
+      release();
     }
+  }
+
+  /** Gives the stopped server's data its own settings back, and writes it to the disk. */
+  void release() throws InterruptedException {
+    OwnedFiles.rename(keptSettings(), data().resolve(AUTO_CONF));
+    node.programs().sync(data(), PostgresBackups.TRANSFER_TIMEOUT);
   }
 
   private Command start() {

@@ -224,9 +224,11 @@ public final class SourceRepository {
   /**
    * Puts the newest backup in the place of the stopped server's data, which is kept aside.
    *
+   * @param catchesUp whether the archived WAL is replayed first, while no client can connect. The
+   *     backup alone has the users and passwords of its own time
    * @param finish is given the folder before anything can start there
    */
-  public void install(StagedDataDirectory.Filling finish, StepContext step)
+  public void install(boolean catchesUp, StagedDataDirectory.Filling finish, StepContext step)
       throws InterruptedException {
     PostgresBackups backups = new PostgresBackups(() -> server);
     Path folder = server.files().sibling(server.data().path(), "ec2cluster-restore");
@@ -236,13 +238,12 @@ public final class SourceRepository {
     BackupRepository.requireRoom(latest.set().backup(), backups.folder(), 0);
     try (ScratchServer scratch =
         new ScratchServer(server, survey.stanza(), ScratchServer.Purpose.REPLACEMENT, folder)) {
-      var _ =
-          new Recovery(server, survey, scratch, Optional.empty(), step)
-              .unpack(survey.routesTo(Optional.empty(), false, step));
-      // The scratch server has taken the settings of ALTER SYSTEM out, and is not started here.
-      String altered = "postgresql.auto.conf";
-      OwnedFiles.rename(
-          scratch.data().resolveSibling(altered + ".kept"), scratch.data().resolve(altered));
+      Recovery recovery = new Recovery(server, survey, scratch, Optional.empty(), step);
+      RestorePath route = recovery.unpack(survey.routesTo(Optional.empty(), false, step));
+      if (catchesUp) {
+        scratch.guard(() -> recovery.replayWithoutPromotion(route));
+      }
+      scratch.release();
       OwnedFiles.deleteTree(scratch.data().resolve("recovery.signal"));
       finish.fill(scratch.data());
       LogVolume.keep(server, scratch.data(), step);

@@ -285,7 +285,7 @@ final class StandbyStart {
       }
       step.note(obstacle.get());
     }
-    repository.install(finish, step);
+    repository.install(source.settings().delay().isZero(), finish, step);
   }
 
   /** The server would aim at such a timeline again. Its files stay in the source's archive. */
