@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * The shipped program, except that its process is killed, or told to end, exactly before or after
- * one step: {@code KILL|TERM BEFORE|AFTER STEP-NUMBER ARGUMENT...}.
+ * The shipped program, except that its process is killed, told to end or stopped exactly before or
+ * after one step: {@code KILL|TERM|STOP BEFORE|AFTER STEP-NUMBER ARGUMENT...}.
  */
 public final class DyingProgram {
   /** What it says on standard error, before the step's name, as soon as a step begins. */
@@ -28,7 +28,9 @@ public final class DyingProgram {
     /** It is gone at once, as by {@code kill -9}: nothing in it runs any more. */
     KILL,
     /** It is told to end; the step goes on once the signal has arrived. */
-    TERM
+    TERM,
+    /** It stands still, until the test sends {@code CONT} or kills it. */
+    STOP
   }
 
   /** When it happens. */
@@ -77,12 +79,15 @@ public final class DyingProgram {
         Runtime.getRuntime().halt(137);
       }
       try {
-        new ProcessBuilder("/bin/sh", "-c", "kill -TERM " + ProcessHandle.current().pid())
+        new ProcessBuilder(
+                "/bin/sh", "-c", "kill -%s %d".formatted(signal, ProcessHandle.current().pid()))
             .inheritIO()
             .start()
             .waitFor();
-        // The signal is handled by another thread, which interrupts this one.
-        new CountDownLatch(1).await();
+        if (signal == Signal.TERM) {
+          // The signal is handled by another thread, which interrupts this one.
+          new CountDownLatch(1).await();
+        }
       } catch (InterruptedException reported) {
         Thread.currentThread().interrupt();
       } catch (IOException e) {

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Other major versions than the installed one, from conda-forge. They are fetched once. */
-enum CondaPostgres {
+public enum CondaPostgres {
   /** Earlier than any that a supported distribution has, so the installed one is its successor. */
   EARLIER("14.23"),
 
@@ -22,12 +22,12 @@ enum CondaPostgres {
     this.release = release;
   }
 
-  String version() {
+  public String version() {
     return release.substring(0, release.indexOf('.'));
   }
 
   /** Not in the user's cache, which the server's user may be unable to enter. */
-  Path bin() {
+  public Path bin() {
     Path prefix =
         Path.of(
             "/var/tmp",

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Pattern PRIMARY =
-      Pattern.compile("(?m)^primary\\.maindb\\.example\\.com\\. \\d+ IN A (\\S+)$");
+      Pattern.compile("(?m)^primary\\.\\w+\\.example\\.com\\. \\d+ IN A (\\S+)$");
   private static final Pattern BIN = Pattern.compile("(?m)^ *bin-directory: (\\S+)$");
 
   private final Commands processes = new ProcessCommands(System.getenv());
@@ -77,7 +77,7 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
       Map<String, String> environment,
       Optional<Supplier<String>> zoneText) {
     /** Each cluster has a directory of its own. */
-    static BackEnd local() {
+    public static BackEnd local() {
       return new BackEnd("local", "zone: example.com", "", "", "", Map.of(), Optional.empty());
     }
 
@@ -158,7 +158,7 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
 
   /** One node. */
   public record Node(String id, String address, Path folder) implements LifecycleNodes.Member {
-    Path data() {
+    public Path data() {
       return folder.resolve("data");
     }
   }
@@ -307,6 +307,11 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
     return tool.startDying(Signal.KILL, moment, step, arguments(node, command)).await();
   }
 
+  /** Starts a command in a process that stands still before a step. */
+  public ToolRun startStopping(Node node, int step, String... command) {
+    return tool.startDying(Signal.STOP, Moment.BEFORE, step, arguments(node, command));
+  }
+
   private static List<String> arguments(Node node, String... command) {
     return Tool.arguments(node.folder(), command);
   }
@@ -323,7 +328,7 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
   }
 
   /** Where the primary's name points; empty while it points nowhere, or is being written. */
-  Optional<String> primaryAddress() {
+  public Optional<String> primaryAddress() {
     try {
       Matcher name = PRIMARY.matcher(zone());
       return name.find() ? Optional.of(name.group(1)) : Optional.empty();
@@ -366,7 +371,7 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
   }
 
   /** As the server's user, which it knows by the socket. */
-  private CommandResult psql(Node node, String sql) {
+  public CommandResult psql(Node node, String sql) {
     try {
       List<String> postmaster = Files.readAllLines(node.data().resolve("postmaster.pid"));
       List<String> vector =
@@ -457,7 +462,7 @@ public final class PostgresNodes implements LifecycleNodes<PostgresNodes.Node> {
     all.forEach(process -> process.onExit().join());
   }
 
-  private static void signal(String signal, List<ProcessHandle> processes) {
+  public static void signal(String signal, List<ProcessHandle> processes) {
     if (processes.isEmpty()) {
       return;
     }
