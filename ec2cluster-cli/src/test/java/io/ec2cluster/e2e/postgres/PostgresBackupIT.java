@@ -135,6 +135,7 @@ class PostgresBackupIT {
     }
     if (step.startsWith("shut")) {
       assertThat(nodes.init(first).expect(3).errors()).contains("has begun a restore");
+      assertThat(nodes.status(second).expect(11).output()).contains("or on another node");
     }
     if (serves) {
       backed.write(first, 4);

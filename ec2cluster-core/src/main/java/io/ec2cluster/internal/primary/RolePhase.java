@@ -2,6 +2,7 @@ package io.ec2cluster.internal.primary;
 
 import io.ec2cluster.internal.store.record.RoleRecord;
 import io.ec2cluster.internal.store.record.RoleState;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -97,6 +98,20 @@ public enum RolePhase {
   /** Whether the record is in this phase. */
   public boolean matches(RoleRecord record) {
     return of(record) == this;
+  }
+
+  /**
+   * What to do, if a restore has shut out the old data and its primary has not started yet. A
+   * change of version does the same, but names its data.
+   */
+  public static Optional<String> unfinishedRestore(RoleRecord record) {
+    return RELEASED.matches(record)
+            && record.epoch() == record.restoreEpoch()
+            && record.dataIdentity().isEmpty()
+        ? Optional.of(
+            "%s has begun a restore: if it has ended early, run the same 'ec2cluster restore' there again, or on another node if that one is lost"
+                .formatted(record.owner().instanceId()))
+        : Optional.empty();
   }
 
   /** Whether clients are sent to the owner: {@link #SERVING} or {@link #INVITING}. */

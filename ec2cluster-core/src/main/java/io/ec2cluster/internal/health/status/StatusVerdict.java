@@ -101,8 +101,10 @@ public record StatusVerdict(List<HealthFinding> findings) {
     }
     return record.everPublished()
         ? Optional.of(
-            "%s has resigned. Run 'ec2cluster init' there, or 'ec2cluster promote' on a replica"
-                .formatted(owner))
+            RolePhase.unfinishedRestore(record)
+                .orElse(
+                    "%s has resigned. Run 'ec2cluster init' there, or 'ec2cluster promote' on a replica"
+                        .formatted(owner)))
         : Optional.empty();
   }
 }

@@ -268,8 +268,8 @@ final class PromotionRules {
   private Optional<String> olderData(RoleRecord record) {
     return candidate.dataEpoch() < record.restoreEpoch()
         ? Optional.of(
-            "this node holds data from before the restore of epoch %d: 'ec2cluster rejoin' here fetches the restored data; nothing overrides this"
-                .formatted(record.restoreEpoch()))
+            "this node holds data from before the restore of epoch %d: 'ec2cluster rejoin' here fetches the restored data. If %s is lost, and no other node has that data, give the same 'ec2cluster restore' here. Nothing overrides this"
+                .formatted(record.restoreEpoch(), record.owner().instanceId()))
         : Optional.empty();
   }
 

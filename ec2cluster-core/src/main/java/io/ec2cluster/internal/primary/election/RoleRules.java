@@ -3,6 +3,7 @@ package io.ec2cluster.internal.primary.election;
 import io.ec2cluster.EnvironmentException;
 import io.ec2cluster.dns.RecordSet;
 import io.ec2cluster.internal.os.text.Nonces;
+import io.ec2cluster.internal.primary.RolePhase;
 import io.ec2cluster.internal.primary.election.RoleVerdict.Claim;
 import io.ec2cluster.internal.primary.election.RoleVerdict.Follow;
 import io.ec2cluster.internal.primary.election.RoleVerdict.Grounds;
@@ -150,8 +151,10 @@ final class RoleRules {
         && !(record.isOwnedBy(candidate.self().instanceId())
             && candidate.dataEpoch() >= record.epoch())) {
       String unfinished =
-          record.owner()
-              + " has begun a restore: if it has ended early, run the same 'ec2cluster restore' there again";
+          RolePhase.unfinishedRestore(record)
+              .orElse(
+                  record.owner()
+                      + " has begun to change the major version: if that has ended early, run the same command there again");
       return record.isOwnedBy(candidate.self().instanceId())
           ? new Refuse(unfinished)
           : new Wait(unfinished);

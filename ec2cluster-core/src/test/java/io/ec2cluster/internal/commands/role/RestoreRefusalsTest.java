@@ -99,6 +99,19 @@ class RestoreRefusalsTest {
   }
 
   @Test
+  void aReplicaThatOutlivesTheRestoredPrimaryIsToldToRestore() {
+    done(1, "restore", LATEST);
+    nodes.terminate(1);
+
+    assertThat(nodes.run(2, "promote", PromoteOptions.plain()).message())
+        .contains("If i-1 is lost", "'ec2cluster restore' here");
+    assertThat(nodes.engine(2).running).contains(Role.REPLICA);
+
+    done(2, "restore", LATEST);
+    assertThat(nodes.engine(2).running).contains(Role.PRIMARY);
+  }
+
+  @Test
   void anotherNodeDoesNotRestoreBesideAPrimaryThatMayLive() {
     assertRefused(2, LATEST, REFUSED, "is not known to be terminated");
     assertRefused(3, LATEST, REFUSED, "is not known to be terminated");
