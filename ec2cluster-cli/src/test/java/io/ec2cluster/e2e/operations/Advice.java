@@ -72,6 +72,7 @@ record Advice(List<String> command, String before, String after) {
     }
     return instance()
         .map(id -> site.machines().stream().filter(one -> one.node.id().equals(id)).toList())
+        .filter(named -> !named.isEmpty() || !after.contains("or on another node"))
         .orElse(List.of(reader));
   }
 

@@ -30,11 +30,14 @@ import java.util.function.Predicate;
  * tries the logins that were taken away.
  */
 final class Clients implements AutoCloseable {
-  private static final String INSERT =
+  /** See {@link Writer#history}. */
+  static final String HISTORY =
       """
-      INSERT INTO written VALUES (?) RETURNING 'version ' || current_setting('server_version')
+      'version ' || current_setting('server_version_num')
         || ', timeline ' || left(pg_walfile_name(pg_current_wal_lsn()), 8)
       """;
+
+  private static final String INSERT = "INSERT INTO written VALUES (?) RETURNING " + HISTORY;
   private static final String READ_ONLY_SQL_TRANSACTION = "25006";
   private static final Duration BETWEEN_COMMITS = Duration.ofMillis(50);
   private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(200);

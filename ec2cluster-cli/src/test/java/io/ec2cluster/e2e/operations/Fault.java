@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -93,11 +92,11 @@ record Fault(Kind kind, int step, Duration delay, Duration lasting) {
         yield () -> site.reachBucket(true);
       }
       case STRAY_PROMOTION -> {
-        replica.sql("SELECT pg_promote(false)");
+        replica.sql("SELECT pg_promote()");
         // No guarantee covers a server that somebody else has promoted.
-        Instant corrected = Journal.in(20);
-        clients.ignore(commit ->
-            commit.writer().machine().equals(replica) && commit.sent().isBefore(corrected));
+        Clients.Writer stray =
+            new Clients.Writer(replica, replica.sql("SELECT " + Clients.HISTORY));
+        clients.ignore(commit -> commit.writer().equals(stray));
         yield none;
       }
     };

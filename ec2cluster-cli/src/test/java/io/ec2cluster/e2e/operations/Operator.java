@@ -4,7 +4,9 @@ import com.google.common.collect.ImmutableList;
 import io.ec2cluster.e2e.support.ToolResult;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -28,6 +30,10 @@ final class Operator {
   private static final Set<String> QUERIES = Set.of("status", "failover", "doctor");
 
   private final Stage stage;
+
+  /** The last command of each name that the operator has wanted to carry out. */
+  private final Map<String, List<String>> given = new HashMap<>();
+
   private Optional<Instant> mayLoseSince = Optional.empty();
 
   /** Something that the operator wants to be so. */
@@ -53,6 +59,7 @@ final class Operator {
   /** Gives a command until it has succeeded, or has become needless. */
   void carryOut(Supplier<Machine> place, BooleanSupplier needless, String... command)
       throws IOException, InterruptedException {
+    given.put(command[0], List.of(command));
     Optional<ToolResult> result = Optional.empty();
     for (int round = 0; round <= ROUNDS && !needless.getAsBoolean(); round++) {
       Machine machine = place.get();
@@ -120,7 +127,10 @@ final class Operator {
   private boolean follow(Machine reader, ToolResult result, int depth)
       throws IOException, InterruptedException {
     for (Advice advice : Advice.in(result)) {
-      List<String> command = advice.command();
+      List<String> command =
+          advice.before().endsWith("the same ")
+              ? given.getOrDefault(advice.command().getFirst(), advice.command())
+              : advice.command();
       if (command.contains("--force") || (command.contains(ACCEPT) && mayLoseSince.isEmpty())) {
         continue;
       }
