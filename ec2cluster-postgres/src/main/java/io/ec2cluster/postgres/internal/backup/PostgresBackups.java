@@ -1,5 +1,7 @@
 package io.ec2cluster.postgres.internal.backup;
 
+import static io.ec2cluster.internal.os.threads.CleanUp.evenIfInterrupted;
+
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import io.ec2cluster.EnvironmentException;
@@ -353,7 +355,8 @@ public final class PostgresBackups implements Backups, Backups.Tables {
         && !generations.areOurs(stanza.identity().orElse(""))) {
       stanza.requireSameVersion();
     }
-    OptionalInt timeline = sound ? OptionalInt.of(ownTimeline()) : OptionalInt.empty();
+    OptionalInt timeline =
+        sound ? OptionalInt.of(servers.get().data().ownTimeline()) : OptionalInt.empty();
     return new Source(forRestore(generations, time, timeline), sound);
   }
 
@@ -447,7 +450,10 @@ public final class PostgresBackups implements Backups, Backups.Tables {
   public String restore(TableRequest request, StepContext step) throws InterruptedException {
     Server server = servers.get();
     BackupSurvey survey =
-        forRestore(generations(request.location()), request.time(), OptionalInt.of(ownTimeline()));
+        forRestore(
+            generations(request.location()),
+            request.time(),
+            OptionalInt.of(servers.get().data().ownTimeline()));
     Server reading = reading(survey);
     TableRestore table = new TableRestore(server, request, step);
     Path folder = beside();
@@ -478,17 +484,6 @@ public final class PostgresBackups implements Backups, Backups.Tables {
 
   private void remove(Path folder) throws InterruptedException {
     evenIfInterrupted(() -> ScratchServer.remove(servers.get(), folder));
-  }
-
-  private static void evenIfInterrupted(RestoreDiskGuard.Work work) throws InterruptedException {
-    boolean interrupted = Thread.interrupted();
-    try {
-      work.run();
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
   }
 
   @Override
@@ -573,11 +568,5 @@ public final class PostgresBackups implements Backups, Backups.Tables {
     return RoleRecords.find(servers.get().context())
         .map(RoleRecord::highestTimeline)
         .orElse(OptionalLong.empty());
-  }
-
-  /** By the histories, because the control file lags until the checkpoint after a promotion. */
-  private int ownTimeline() throws InterruptedException {
-    Server server = servers.get();
-    return Math.max(server.data().newestHistory(), server.data().control().timeline());
   }
 }

@@ -1,5 +1,7 @@
 package io.ec2cluster.postgres.internal.replication;
 
+import static io.ec2cluster.internal.os.threads.CleanUp.evenIfInterrupted;
+
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
@@ -209,20 +211,8 @@ public final class SynchronousStandbys {
       standIn.confirmCommits();
     } finally {
       if (server.processes().postmaster().isPresent()) {
+        // Commits would go on waiting for a stand-in that has ended with its agent.
         evenIfInterrupted(() -> apply("", step));
-      }
-    }
-  }
-
-  /** Commits would go on waiting for a stand-in that has ended with its agent. */
-  private static void evenIfInterrupted(SettingsFileLock.Update update)
-      throws InterruptedException {
-    boolean interrupted = Thread.interrupted();
-    try {
-      update.run();
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
       }
     }
   }

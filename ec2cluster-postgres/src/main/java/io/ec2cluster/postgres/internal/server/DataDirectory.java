@@ -203,6 +203,11 @@ public final class DataDirectory {
     return path().resolve("pg_wal").resolve("%08X.history".formatted(timeline));
   }
 
+  /** A primary's. The control file alone lags until the checkpoint after a promotion. */
+  public int ownTimeline() throws InterruptedException {
+    return Math.max(newestHistory(), control().timeline());
+  }
+
   /** The highest timeline whose real history is here. The first one has none. */
   public int newestHistory() {
     return histories().stream()

@@ -36,7 +36,7 @@ final class TimelineAnnouncement {
     }
     Optional<TimelineNote> earlier =
         program.note(TimelineNote.NAME, PATIENCE).flatMap(TimelineNote::parse);
-    int timeline = ownTimeline();
+    int timeline = server.data().ownTimeline();
     int highest = Math.max(timeline, earlier.map(TimelineNote::highest).orElse(0));
     while (new ArchivedTimelines(server).has(server.data().history(highest + 1))) {
       highest++;
@@ -51,14 +51,12 @@ final class TimelineAnnouncement {
     Optional<RoleRecord> record =
         RoleRecords.find(server.context())
             .filter(found -> RolePhase.isPublishedAs(found, server.instanceId()));
-    if (record.isEmpty() || !ServerState.isPrimary(server) || timeline != ownTimeline()) {
+    if (record.isEmpty()
+        || !ServerState.isPrimary(server)
+        || timeline != server.data().ownTimeline()) {
       return List.of();
     }
     return writing(TimelineNote.after(earlier, timeline, highest, record.get().restoreEpoch()));
-  }
-
-  private int ownTimeline() throws InterruptedException {
-    return Math.max(server.data().newestHistory(), server.data().control().timeline());
   }
 
   /** A standby turns to the last history of an unbroken series, so that has to be there first. */
