@@ -86,7 +86,7 @@ final class Stage implements AutoCloseable {
     Process process = run.process();
     await(COMMAND_SECONDS, () -> !process.isAlive() || (fault != null && standsStill(process)));
     if (fault != null && process.isAlive()) {
-      Journal.note("%s: '%s' %s", machine, command, begun(run).getLast());
+      Journal.note("%s: '%s' %s", machine, String.join(" ", command), begun(run).getLast());
       if (fault.delay().isPositive()) {
         signal("CONT", List.of(process.toHandle()));
         Thread.sleep(fault.delay());
@@ -98,7 +98,6 @@ final class Stage implements AutoCloseable {
       await(COMMAND_SECONDS, () -> !process.isAlive());
     } else if (fault != null) {
       stepsLeft -= begun(run).size();
-      Journal.note("%d steps", begun(run).size());
     }
     return Journal.note(machine, command, run.await());
   }
