@@ -18,12 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Each refusal of {@code upgrade-major} leaves the role record, the servers and their files as they
  * were. The role record alone pretends an upgrade, so one version of the programs is enough.
  */
+@Tag("ci")
 class UpgradeRefusalsIT {
   private static final String UPGRADE = "upgrade-major";
   private static final int USAGE = 2;

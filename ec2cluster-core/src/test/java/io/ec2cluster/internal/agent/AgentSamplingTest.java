@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class AgentSamplingTest {
   }
 
   @Test
+  @Tag("ci")
   void aReplicaThatKeepsUpIsAskedEveryFiveMinutes() {
     watch(600);
 

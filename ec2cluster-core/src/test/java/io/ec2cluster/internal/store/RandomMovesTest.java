@@ -25,12 +25,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Processes read, write, send heartbeats, copy and move, while others act between any two of their
  * calls and messages are lost or late. Role, pool and heartbeat must behave as in a single store.
  */
+@Tag("ci")
 class RandomMovesTest {
   @Test
   void movesAreInvisibleToReadersAndWriters() {

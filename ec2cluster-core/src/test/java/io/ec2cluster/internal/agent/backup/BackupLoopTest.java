@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ class BackupLoopTest {
   }
 
   @Test
+  @Tag("ci")
   void whileNoneIsDueTheRepositoryIsListedEveryFiveMinutes() {
     watch(10, MINUTE);
     backups.listings = 0;
@@ -61,6 +63,7 @@ class BackupLoopTest {
   }
 
   @Test
+  @Tag("ci")
   void theNextOneFollowsADayLater() {
     watch(24 * 12 + 4, MINUTE.multipliedBy(5));
 
@@ -80,6 +83,7 @@ class BackupLoopTest {
   }
 
   @Test
+  @Tag("ci")
   void aTrialRestoreFollowsAnHourAfterTheFirstBackupAndThenWeekly() throws InterruptedException {
     TrialRestoreScheduler trials = nodes.trials(scheduler);
     watch(10, MINUTE);
