@@ -1,7 +1,9 @@
 package io.ec2cluster.hosts;
 
+import io.ec2cluster.internal.os.file.FileAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -60,13 +62,11 @@ final class ClassArchive {
       [ -e /srv/dated ] || touch -d @1 /srv/dated /usr/share/ec2cluster/ec2cluster.jar
       """;
 
-  /** The archive that this process has used last. */
-  private static volatile Optional<Path> last = Optional.empty();
-
   private ClassArchive() {}
 
-  /** Lets a host have it as soon as apt has installed ec2cluster, if an earlier host had one. */
+  /** Lets a host have it as soon as apt has installed ec2cluster, if the cache has one. */
   static void offer(Host host) {
+    Optional<Path> last = lastUsed();
     last.ifPresent(cached -> host.upload(cached, "/srv/" + cached.getFileName()));
     host.write("/srv/unpack-archive", DATE + (last.isPresent() ? UNPACK : ""));
     host.write(
@@ -83,6 +83,12 @@ final class ClassArchive {
       host.upload(cached, "/srv/" + cached.getFileName());
       host.run(UNPACK);
     }
-    last = Optional.of(cached);
+    Shell.run("touch \"$1\"", cached);
+  }
+
+  /** The archive that any process has used last. A host ignores one that does not fit its jar. */
+  private static Optional<Path> lastUsed() {
+    return FileAccess.listIfPresent(CACHE, "*.tar").stream()
+        .max(Comparator.comparingLong(file -> file.toFile().lastModified()));
   }
 }
