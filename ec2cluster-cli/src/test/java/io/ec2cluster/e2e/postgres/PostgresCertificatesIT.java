@@ -105,9 +105,16 @@ class PostgresCertificatesIT {
 
       assertThat(nodes.run(verifying(second), "reload").expect(2).text("message"))
           .contains("certificates renew");
+      assertThat(nodes.sql(second, "SHOW primary_conninfo")).doesNotContain("verify-full");
 
       nodes.run(second, "certificates", "renew").expect(0);
       nodes.run(second, "reload").expect(0);
+
+      nodes.awaitSql(
+          second,
+          "SELECT status FROM pg_stat_wal_receiver WHERE conninfo LIKE '%sslmode=verify-full%'",
+          "streaming");
+      nodes.assertReplicates(first, List.of(second));
     }
   }
 
