@@ -7,11 +7,15 @@ import io.ec2cluster.e2e.support.ToolRun;
 import io.ec2cluster.internal.os.process.Proc;
 import io.ec2cluster.testing.standin.Signals;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -134,6 +138,23 @@ final class Machine {
     for (List<ProcessHandle> left = processes(); !left.isEmpty(); left = processes()) {
       signal("STOP", left);
       signal("KILL", left);
+    }
+    endBoot();
+  }
+
+  /** The local back end takes a node for dead if what it has last recorded is of another boot. */
+  private void endBoot() {
+    Path record = site.nodes.folder().resolve("cloud/instances/%s.%s.json".formatted(this, site));
+    try {
+      if (Files.exists(record)) {
+        String text =
+            Files.readString(record)
+                .replaceFirst("(\"boot-id\":\")[^\"]*", "$1" + UUID.randomUUID());
+        Path next = Files.writeString(node.folder().resolve("record.json"), text);
+        Files.move(next, record, StandardCopyOption.ATOMIC_MOVE);
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
   }
 
