@@ -2,6 +2,7 @@ package io.ec2cluster.internal.os.text;
 
 import com.google.common.net.InetAddresses;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads texts that may be IP addresses. Host names are never resolved. */
@@ -21,6 +22,11 @@ public final class IpAddresses {
 
   public static boolean isLoopback(String text) {
     return parse(text).filter(InetAddress::isLoopbackAddress).isPresent();
+  }
+
+  /** Whether a server that listens at these addresses is reached from this machine alone. */
+  public static boolean areLoopback(List<String> addresses) {
+    return addresses.stream().allMatch(one -> one.equals("localhost") || isLoopback(one));
   }
 
   /** The address at which this machine reaches a program that listens on that one. */

@@ -87,9 +87,7 @@ public final class TlsPolicy {
 
   /** Why the members' passwords and data would cross a network in plain text that nobody chose. */
   public Optional<String> whyPlainText() {
-    boolean local =
-        server.serverSettings().listenAddresses().stream()
-            .allMatch(address -> address.equals("localhost") || IpAddresses.isLoopback(address));
+    boolean local = IpAddresses.areLoopback(server.serverSettings().listenAddresses());
     return local || server.settings().sslmode().isPresent() || offersTls()
         ? Optional.empty()
         : Optional.of(

@@ -166,9 +166,7 @@ public final class ServerSettings {
 
   /** Why passwords and keys would cross a network in plain text that nobody has chosen. */
   public Optional<String> whyPlainText() {
-    boolean local =
-        listenAddresses().stream()
-            .allMatch(address -> address.equals("localhost") || IpAddresses.isLoopback(address));
+    boolean local = IpAddresses.areLoopback(listenAddresses());
     return local || server.usesTls() || settings.tlsChoice().isPresent()
         ? Optional.empty()
         : Optional.of(
