@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * application on a fourth writes while one primary after the other fails.
  */
 @OnHosts
-@Timeout(900)
+@Timeout(1800)
 abstract class FromTemplate {
   /** Rows this old have long reached a replica that is connected. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(2);

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code bin/ec2cluster}. */
+@Tag("ci")
 @Timeout(600)
 class LauncherIT {
   private static final String PATH = System.getenv().getOrDefault("PATH", "");
@@ -140,7 +141,6 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("ci")
   void archiveHasWhatAStartOnEc2Loads() throws Exception {
     LoopbackCertificate certificate = new LoopbackCertificate(folder);
     Path loaded = folder.resolve("loaded.txt");
@@ -207,7 +207,6 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("ci")
   void archiveIsMadeOnRequestAndReplacedWhereItDoesNotFit() throws Exception {
     Checkout checkout = Checkout.in(folder).withJar();
 
@@ -266,7 +265,6 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("ci")
   void archiveIsMadeBesideTheJarAlthoughThisUserHasOne() throws Exception {
     Checkout checkout = Checkout.in(folder).withJar();
     Map<String, String> make =
@@ -282,7 +280,6 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("ci")
   void manyFirstRunsAtOnceMakeOneArchiveInTheBackground() throws Exception {
     Checkout checkout = Checkout.in(folder).withJar();
     Path cache = folder.resolve("cache");

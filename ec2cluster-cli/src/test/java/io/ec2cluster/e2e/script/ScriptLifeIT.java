@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life of the role with the script engine, which drives a memcached on each node. */
+@Tag("ci")
 @Timeout(180)
 class ScriptLifeIT {
   private static final int REFUSED = 3;
@@ -69,7 +70,6 @@ class ScriptLifeIT {
   }
 
   @Test
-  @Tag("ci")
   void roleMovesByHandoverAndPromotionAndTheClusterIsDissolved() throws IOException {
     assertPrimary(11, 1);
 

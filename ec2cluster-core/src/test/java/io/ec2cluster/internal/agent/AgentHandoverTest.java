@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The agent of i-1 does what the role record asks of it, and nothing that only a caller does. */
+@Tag("ci")
 class AgentHandoverTest {
   /** How an earlier release calls when it has offered its role. */
   private static final String NOTICE = "invited&0123456789abcdef&1:6&2026-01-01T00:00:00Z";

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code create-cluster} over the strict stand-in with the real SDK. */
+@Tag("ci")
 class CreateClusterCommandIT {
   private static final String SMALL = "db.t3.micro";
   private static final String LARGE = "db.r6g.large";

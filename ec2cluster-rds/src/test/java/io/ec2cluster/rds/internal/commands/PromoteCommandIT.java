@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code promote} over the strict stand-ins. */
+@Tag("ci")
 class PromoteCommandIT {
   private static final String SMALL = "db.t3.micro";
   private static final String NAME = "replica.c.example.com";
