@@ -1,5 +1,7 @@
 package io.ec2cluster.e2e.operations;
 
+import static io.ec2cluster.e2e.postgres.BackedUpNodes.configure;
+import static io.ec2cluster.e2e.postgres.BackedUpNodes.permit;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +13,6 @@ import io.ec2cluster.internal.os.fake.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,15 +63,15 @@ final class Site implements AutoCloseable {
     Files.writeString(nodes.folder().resolve("initial.yaml"), application.configuration());
     Path secret = Files.createDirectories(nodes.folder().resolve("cloud/ssm")).resolve("password");
     Files.writeString(secret, Application.PASSWORD);
-    Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+    permit(secret, "rw-------");
   }
 
   /** Adds a machine on which nothing runs yet, with this major version of Postgres. */
   Machine add(String version) throws IOException {
     assertThat(launched).hasSizeLessThan(ADDRESSES);
     Node node = nodes.node(firstNumber + launched.size());
-    edit(node, ", shared_buffers: 16MB", "");
-    edit(node, "  settle: 1h", "  settle: 1h\n  replica-ttl: 1s");
+    configure(node, ", shared_buffers: 16MB", "");
+    configure(node, "  settle: 1h", "  settle: 1h\n  replica-ttl: 1s");
     if (version.equals(CondaPostgres.EARLIER.version())) {
       addToSection(node, "bin-directory: " + CondaPostgres.EARLIER.bin());
     }
@@ -98,18 +99,11 @@ final class Site implements AutoCloseable {
   }
 
   private static void addToSection(Node node, String line) throws IOException {
-    edit(node, "\npostgres:\n", "\npostgres:\n  " + line + "\n");
-  }
-
-  private static void edit(Node node, String old, String text) throws IOException {
-    Path file = node.folder().resolve("config.yaml");
-    assertThat(file).content().contains(old);
-    Files.writeString(file, Files.readString(file).replace(old, text));
+    configure(node, "\npostgres:\n", "\npostgres:\n  " + line + "\n");
   }
 
   void reachBucket(boolean reached) throws IOException {
-    Files.setPosixFilePermissions(
-        repository, PosixFilePermissions.fromString(reached ? "rwxrwxrwx" : "---------"));
+    permit(repository, reached ? "rwxrwxrwx" : "---------");
   }
 
   List<Machine> machines() {

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Nodes with backups in a folder, and a table of numbers. */
-final class BackedUpNodes implements AutoCloseable {
+public final class BackedUpNodes implements AutoCloseable {
   static final String ROWS = "SELECT string_agg(x::text, ',' ORDER BY x) FROM kept";
   static final String ACCEPT = "--accept-data-loss";
 
@@ -119,13 +119,13 @@ final class BackedUpNodes implements AutoCloseable {
     return Stream.of(node.folder().toFile().list()).filter(name -> name.contains(mark)).toList();
   }
 
-  static void configure(Node node, String old, String replacement) throws IOException {
+  public static void configure(Node node, String old, String replacement) throws IOException {
     Path file = node.folder().resolve("config.yaml");
     assertThat(file).content().contains(old);
     Files.writeString(file, Files.readString(file).replace(old, replacement));
   }
 
-  static void permit(Path folder, String mode) throws IOException {
+  public static void permit(Path folder, String mode) throws IOException {
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString(mode));
   }
 

@@ -1,5 +1,7 @@
 package io.ec2cluster.postgres.internal.upgrade;
 
+import static io.ec2cluster.internal.os.threads.CleanUp.evenIfInterrupted;
+
 import io.ec2cluster.RefusedException;
 import io.ec2cluster.host.OwnedFiles;
 import io.ec2cluster.internal.os.text.Sizes;
@@ -69,11 +71,7 @@ record Preconditions(Server old, Server next) {
         new SchemaTrial(trial).require();
       }
     } finally {
-      boolean interrupted = Thread.interrupted();
-      deleteTrials();
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
+      evenIfInterrupted(this::deleteTrials);
     }
   }
 
